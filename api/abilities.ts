@@ -1,5 +1,6 @@
-// What Trellis can do to nodes and see of them, and the one function that refuses what needs more (ADR 3). sites.ts
-// says which site has which ability. All other code asks for an ability, and never for a site.
+// An ability is something that Trellis can do to a node or see of it. This file names the abilities, and has the one
+// function that refuses what needs a missing one (ADR 3). sites.ts says which site has which ability. All other code
+// asks for an ability, and never for a site.
 
 import { z } from 'zod'
 
@@ -60,20 +61,21 @@ export const abilities = Object.keys(abilityTexts) as [Ability, ...Ability[]]
 const MAX_TEXT_CHARS = 4_096
 
 const lackSchema = z.object({
-  /** Completes "Trellis cannot ..., because". */
+  /** The reason completes the sentence "Trellis cannot ..., because". */
   reason: z.string().max(MAX_TEXT_CHARS),
   fix: z.string().max(MAX_TEXT_CHARS),
-  /** Present when only a fault that lasts longer than this is impossible. */
+  /** If this is present, only a fault that lasts longer than this is impossible. */
   beyondMs: z.number().min(0).optional(),
-  /** With `beyondMs`: faults that stop a node again within this time count as one. */
+  /** With `beyondMs`, faults that stop a node again within this time count as one fault. */
   gapMs: z.number().min(0).optional(),
 })
+/** Says why an ability is missing, and what the user can do about that. */
 export type Lack = z.infer<typeof lackSchema>
 
 /** The abilities that a testnet or a node lacks. It has all others. */
 export type Lacks = { [Name in Ability]?: Lack | undefined }
 
-/** It drops unknown names, so that a record stays readable when an ability is removed. */
+/** This schema drops unknown names, so that a record stays readable when an ability is removed. */
 export const lacksSchema: z.ZodType<Lacks, Lacks> = z.object(
   Object.fromEntries(abilities.map(name => [name, lackSchema.optional()])),
 )

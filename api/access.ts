@@ -1,7 +1,8 @@
-// What an application needs to use a testnet: the URLs of its nodes, and accounts with funds (docs/guides/applications.md).
+// What an application needs to use a testnet: the URLs of its nodes, and accounts with funds
+// (docs/guides/applications.md).
 
 import type { FamilyAccount } from '../clients/families/specs.ts'
-/** The words that test tools of many chains use. */
+/** The test tools of many chains use this mnemonic. */
 export const DEVELOPER_MNEMONIC = 'test test test test test test test test test test test junk'
 
 /** An account that has funds from the start, and from which Trellis itself spends only for IBC transfers. */
@@ -9,10 +10,10 @@ export interface ApplicationAccount extends FamilyAccount {
   readonly address: string
   /** The key as the chain's own tools import it: hex, or WIF for Bitcoin. */
   readonly privateKey: string
-  /** Where the key derives from a mnemonic: its words, and the path of this key. */
+  /** If the key derives from a mnemonic, these are its words and the path of the key. */
   readonly mnemonic?: string
   readonly hdPath?: string
-  /** Where a chain has coins instead of balances: the account's coin, as `TXID:INDEX`. */
+  /** If the chain has coins instead of balances, this is the account's coin, as `TXID:INDEX`. */
   readonly outpoint?: string
 }
 
@@ -25,14 +26,17 @@ export type ChainParameters = Readonly<Record<string, string>>
 /** What is the same at all nodes of a testnet. */
 export interface ChainAccess {
   readonly testnet: string
-  /** Empty when it is unknown. */
+  /** The id is empty when it is unknown. */
   readonly chainId: string
   /** Further facts of the chain, such as its denomination. */
   readonly parameters: ChainParameters
   readonly accounts: readonly ApplicationAccount[]
 }
 
-/** Returns the values as environment variables. The words `validator-0 ` and `hdPath` become TRELLIS_VALIDATOR_0_HD_PATH. */
+/**
+ * Returns the values as environment variables. The words `validator-0 ` and `hdPath` become
+ * TRELLIS_VALIDATOR_0_HD_PATH.
+ */
 export const toVariables = (prefix: string, values: object, suffix = ''): Record<string, string> =>
   Object.fromEntries(
     Object.entries(values).map(([name, value]) => [toVariableName(prefix + name + suffix), String(value)]),
@@ -41,7 +45,7 @@ export const toVariables = (prefix: string, values: object, suffix = ''): Record
 const toVariableName = (words: string): string =>
   `TRELLIS_${words.replace(/(?<=[a-z])(?=[A-Z])|[^A-Za-z0-9]/g, '_').toUpperCase()}`
 
-/** `outputs` are those of a service. */
+/** A node or a service, with the URLs that it serves. Only a service has `outputs`. */
 export interface ServedBy {
   readonly name: string
   readonly endpoints: Endpoints

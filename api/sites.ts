@@ -1,5 +1,6 @@
 // The table of the sites at which nodes run, and of what Trellis can do and see at each (ADR 3). Every cell is
-// required. testnet/experiments/abilities.ts reads the column of a testnet, and docs/reference/sites.md is generated from here.
+// required. testnet/experiments/abilities.ts reads the column of a testnet, and docs/reference/sites.md is generated
+// from here.
 
 import type { Ability, Lack } from './abilities.ts'
 
@@ -44,7 +45,7 @@ const yes = 'yes' as const
 const given = (...needs: Prerequisite[]): SiteCell => ({ needs })
 const no = (reason: string, fix: string): Lack => ({ reason, fix })
 
-/** These three return the same cell for several sites. */
+/** `started`, `attached` and `everywhere` each return the same cell for several sites. */
 const started = (cell: SiteCell) => ({ builtIn: cell, process: cell, image: cell, compose: cell, pod: cell })
 const attached = (cell: SiteCell) => ({ attachedContainer: cell, url: cell, attachedPod: cell })
 const everywhere = (cell: SiteCell) => ({ ...started(cell), ...attached(cell), simulator: cell })
@@ -76,6 +77,10 @@ const noKernel = no(
   'use a testnet of another client, or a cluster with net agents',
 )
 
+/**
+ * These rows are shared by abilities that have the same needs. Trellis can act `fromOutside` on any node that it can
+ * reach, and `fromInside` only on nodes that it has started.
+ */
 const fromOutside = { ...everywhere(yes), url: given('command'), attachedPod: given('agents') }
 const fromInside = { ...everywhere(yes), ...attached(unsupervised) }
 const byTracer = { ...fromInside, ...started(given('tracer')) }

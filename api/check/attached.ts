@@ -1,4 +1,5 @@
-// Rules of a Testnet that lists or selects its nodes. It may have only the fields that Trellis can honour there.
+// The rules of a Testnet that lists or selects its nodes, because somebody else has configured them. Such a Testnet may
+// have only the fields that Trellis can honour for those nodes.
 
 import { describeApi } from '../../clients/families/specs.ts'
 import { apiSettingsOf, isExpression, mappedUrl, standardApis } from '../client/client-api.ts'
@@ -25,8 +26,11 @@ import { when } from './when.ts'
 
 type Spec = Testnet['spec']
 
-/** Paths below `spec`, without the index of a group. */
-const ofAll = [
+/**
+ * Trellis honours these fields however the nodes are named. The paths begin below `spec`, and omit the index of a
+ * group.
+ */
+const alwaysHonoured = [
   'seed',
   'ttl',
   'releases',
@@ -41,21 +45,21 @@ const ofAll = [
     field => `groups.client.exec.${field}`,
   ),
 ]
-const ofExec = (...fields: string[]): string[] => fields.map(field => `groups.client.exec.${field}`)
-/** The further paths by the field that names the nodes. */
+const execPaths = (...fields: string[]): string[] => fields.map(field => `groups.client.exec.${field}`)
+/** Trellis honours these further fields if the groups name their nodes with `nodes`, `containers` or `pods`. */
 const honouredWith = {
   nodes: ['groups.commands'],
-  containers: ['groups.containers', ...ofExec('cleanExitCodes', 'stopTimeout', 'alarms')],
+  containers: ['groups.containers', ...execPaths('cleanExitCodes', 'stopTimeout', 'alarms')],
   pods: [
     'groups.pods',
     'suspend',
     'defaults.pod',
     'defaults.resources',
     'chaos.runnerPod',
-    ...ofExec('cleanExitCodes', 'stopTimeout', 'stopSignal'),
+    ...execPaths('cleanExitCodes', 'stopTimeout', 'stopSignal'),
   ],
 }
-const withCompose = [
+const honouredWithCompose = [
   'compose',
   'dependsOn',
   'bridges',
@@ -65,7 +69,7 @@ const withCompose = [
   'chaos.coveredPackages',
   'chaos.differences',
   'groups.client.dataPaths',
-  ...ofExec('stopSignal', 'keep', 'stored', 'validators'),
+  ...execPaths('stopSignal', 'keep', 'stored', 'validators'),
 ]
 const NOT_HERE = 'does not apply to nodes that Trellis has not configured'
 const NAME_THE_API = 'say how the nodes are read, for example with `client: { exec: { api: cometbft } }` in each group'
@@ -74,14 +78,20 @@ const PAYING_APIS = standardApis
   .flatMap(name => (describeApi(name).paysFromAccounts ? `\`api: ${name}\`` : []))
   .join(' or ')
 
+/** Returns the violations with `path` put before each of their paths. */
 const below = (path: Path, violations: readonly RuleViolation[]): RuleViolation[] =>
   violations.map(each => ({ ...each, path: [...path, ...each.path] }))
+
+/** Returns the field with which every group of the testnet must name its nodes. */
+function nodeSourceOf({ compose, groups }: Spec): keyof typeof honouredWith {
+  if (compose || groups.some(group => group.containers)) return 'containers'
+  return groups.some(group => group.pods) ? 'pods' : 'nodes'
+}
 
 /** Returns the violations of a testnet with `compose`, or in which a group lists or selects nodes or has `commands`. */
 export function checkAttached({ spec }: Testnet): RuleViolation[] {
   const { groups, chain, load, network, compose } = spec
-  const source =
-    compose || groups.some(it => it.containers) ? 'containers' : groups.some(it => it.pods) ? 'pods' : 'nodes'
+  const source = nodeSourceOf(spec)
   const unlisted = groups.findIndex(group => !group[source])
   if (unlisted >= 0) {
     const message = 'is missing: Trellis configures no node of this testnet, and all groups must name theirs in one way'
@@ -90,7 +100,7 @@ export function checkAttached({ spec }: Testnet): RuleViolation[] {
   }
   const blank = { name: 'blank', role: 'full', client: {} }
   const defaults = testnetSpecSchema.parse({ load: {}, groups: groups.map(() => blank) })
-  const honoured = [...ofAll, ...honouredWith[source], ...(compose ? withCompose : [])]
+  const honoured = [...alwaysHonoured, ...honouredWith[source], ...(compose ? honouredWithCompose : [])]
   const sends = groups.every(({ client }) => (compose ? sendsTransactions : maySend)(client?.exec))
   const needsSender = (isNeeded: unknown, path: Path): RuleViolation[] =>
     when(
@@ -170,6 +180,7 @@ function checkReleaseImage({ releases, compose }: Spec): RuleViolation[] {
   ]
 }
 
+/** Checks how a group selects its containers or pods. */
 function checkSelection({ containers, pods, nodes = [], client }: TestnetGroup, { compose }: Spec): RuleViolation[] {
   const selection = containers ?? pods
   if (!selection)
@@ -220,6 +231,7 @@ function checkSelection({ containers, pods, nodes = [], client }: TestnetGroup, 
   ]
 }
 
+/** Checks the role of a group, and the names and URLs of its listed nodes. */
 function checkNodes(group: TestnetGroup, { groups }: Spec): RuleViolation[] {
   const { nodes = [], count, role } = group
   const all = groups.flatMap(each => each.nodes ?? [])
@@ -268,7 +280,10 @@ function checkDistinct(groups: Spec['groups']): RuleViolation[] {
   )
 }
 
-/** Returns the request or command that reads the node's head, as a text to compare; undefined if either is invalid. */
+/**
+ * Returns the request or command that reads the node's head, as a text to compare. Returns undefined if either is
+ * invalid.
+ */
 export function headRequestText({ client }: TestnetGroup, node: ListedNode, index: number): string | undefined {
   if (!URL.canParse(node.url)) return undefined
   const { api, status, watch } = fill(client?.exec ?? {}, listedNodeValues(node, index))
@@ -283,6 +298,7 @@ export function headRequestText({ client }: TestnetGroup, node: ListedNode, inde
   return JSON.stringify([target.origin, pathname, target.search, headers, head])
 }
 
+/** Checks that the group says how its nodes are read, and uses only the placeholders of attached nodes. */
 function checkClient({ client }: TestnetGroup, spec: Spec): RuleViolation[] {
   const { exec = {} } = client ?? {}
   if (!hasOwnQuery(exec)) return when(true, ['client', 'exec', 'api'], 'is missing', NAME_THE_API)
@@ -295,14 +311,15 @@ function checkClient({ client }: TestnetGroup, spec: Spec): RuleViolation[] {
   return below(['client'], [...checkQuery(exec, spec), ...below(['exec'], own)])
 }
 
+/** Checks that each command of a fault has the command that undoes it, and uses only known placeholders. */
 function checkCommands({ commands = {} }: TestnetGroup): RuleViolation[] {
   const { cut, heal, ...others } = commands
-  const ofOther = cutsOneLink(commands) ? attachedPlaceholders.map(name => `other.${name}`) : []
+  const otherNodePlaceholders = cutsOneLink(commands) ? attachedPlaceholders.map(name => `other.${name}`) : []
   return [
     ...Object.entries(undoCommands).flatMap(([name, undo]) =>
       when(name in commands && !commands[undo], ['commands', name], 'could never be undone', `add \`${undo}\``),
     ),
     ...checkTexts(['commands'], others, attachedPlaceholders),
-    ...checkTexts(['commands'], { cut, heal }, [...attachedPlaceholders, ...ofOther]),
+    ...checkTexts(['commands'], { cut, heal }, [...attachedPlaceholders, ...otherNodePlaceholders]),
   ]
 }

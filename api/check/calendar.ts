@@ -4,6 +4,7 @@ import type { RuleViolation } from '../parsing/errors.ts'
 import { RETAINED_BLOCKS, SIGNING_WINDOW, type WrittenCalendarEntry } from '../testnet/calendar.ts'
 import type { Testnet } from '../testnet/testnet.ts'
 
+/** Checks that each entry of `chain.calendar` is a period, a fork or a wait, and does not mix blocks with times. */
 export function checkCalendar({ spec }: Testnet): RuleViolation[] {
   return Object.entries(spec.chain.calendar ?? {}).flatMap(([name, entry]) => {
     const violation = checkEntry(entry) ?? checkWindow(name, entry)
@@ -32,6 +33,7 @@ function checkEntry({ every, at, lasts }: WrittenCalendarEntry): RuleViolation |
   return undefined
 }
 
+/** The judge reads the entries with these names as numbers of blocks. Each text says what its entry means. */
 const windows = new Map([
   [SIGNING_WINDOW, 'is the window in which the chain counts missed blocks'],
   [RETAINED_BLOCKS, 'says how many blocks the nodes keep'],

@@ -12,9 +12,13 @@ import {
 } from '../testnet/testnet.ts'
 import { byteCount } from '../values/units.ts'
 
-/** Size of a block body with one transaction without payload; node/chain/bounds.ts lists its parts. */
+/** A block body with one transaction without a payload has this size. node/chain/bounds.ts lists its parts. */
 export const TRANSACTION_OVERHEAD_BYTES = 164
 
+/**
+ * Checks that the consensus fits the stack, that the genesis can hold all accounts, and that a transaction fits into a
+ * block.
+ */
 export function checkChain({ spec }: Testnet): RuleViolation[] {
   const { consensus, genesis } = spec.chain
   const violations: RuleViolation[] = []

@@ -10,6 +10,7 @@ import { builtInSettings, mergeSettings, type Settings, type SettingsLayer } fro
 import { MAX_NODES, type Testnet, type TestnetGroup } from '../testnet/testnet.ts'
 import { memoryBytes, milliCores } from '../values/quantity.ts'
 
+/** Checks the names and sizes of the groups, and the settings in `defaults`, groups and overrides. */
 export function checkGroups({ spec }: Testnet): RuleViolation[] {
   const { groups, defaults, network } = spec
   const regions = network.regions.map(({ name }) => name)
@@ -91,7 +92,10 @@ function checkRegion({ region }: SettingsLayer, path: Path, regions: readonly st
   return [{ path: [...path, 'region'], message: `spec.network.regions has no region \`${region}\``, fix }]
 }
 
-/** The order of degrees that the gossipsub specification requires (v1.1, "parameters"), checked for layers that set any. */
+/**
+ * Checks the order of the mesh degrees that the gossipsub specification requires (v1.1, "parameters"), if the layer
+ * sets any.
+ */
 function checkDegrees(
   { gossipsub }: Settings,
   layer: NonNullable<SettingsLayer['network']>,
@@ -121,7 +125,9 @@ function checkDegrees(
   )
 }
 
-/** Requests cannot exceed limits. `path` is that of the last layer. */
+/**
+ * Refuses a request of CPU or memory above its limit, after the layers are merged. `path` is that of the last layer.
+ */
 export function checkResources(path: Path, ...layers: readonly PodSettingsLayer[]): RuleViolation[] {
   const { requests, limits } = mergeResources(...layers)
   return (['cpu', 'memory'] as const).flatMap(field => {

@@ -7,6 +7,7 @@ import { builtInSettings } from '../testnet/settings.ts'
 import { protocolOf, type Testnet, type TestnetGroup } from '../testnet/testnet.ts'
 import { fractionParts } from '../values/units.ts'
 
+/** Checks each `joins`, and that the validators which run from the start hold the quorum. */
 export function checkJoins({ spec }: Testnet): RuleViolation[] {
   const violations = spec.groups.flatMap(({ joins, role }, index): RuleViolation[] => {
     const path = ['spec', 'groups', index, 'joins']

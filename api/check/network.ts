@@ -6,9 +6,10 @@ import { hasCoordinates } from '../testnet/regions.ts'
 import { builtInSettings, mergeSettings } from '../testnet/settings.ts'
 import { type LinkEntry, MAX_STATIC_PEERS, type Testnet, topologyOf } from '../testnet/testnet.ts'
 
-/** Maximum number of bootstrap nodes in a node's configuration. */
+/** A node's configuration lists at most this many bootstrap nodes. */
 const MAX_BOOTSTRAP_NODES = 64
 
+/** Checks the regions, the links and the topology, and that the nodes can find each other. */
 export function checkNetwork(testnet: Testnet): RuleViolation[] {
   return [...checkRegions(testnet), ...checkLinks(testnet), ...checkTopology(testnet), ...checkBootstrap(testnet)]
 }

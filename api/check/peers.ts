@@ -5,6 +5,7 @@ import { type Testnet, type TestnetGroup, topologyOf } from '../testnet/testnet.
 
 const relays = (group: TestnetGroup): boolean => group.role !== 'light' && !isTwin(group)
 
+/** Checks that each `peers` lists groups that relay blocks, and that the network stays connected. */
 export function checkPeers({ spec }: Testnet): RuleViolation[] {
   const { groups } = spec
   const isDiscovered = topologyOf(spec).shape === 'discovered' || groups.some(({ role }) => role === 'bootstrap')
@@ -33,7 +34,10 @@ export function checkPeers({ spec }: Testnet): RuleViolation[] {
   return violations.length > 0 || !groups.some(({ peers }) => peers) ? violations : checkUnlisted(groups)
 }
 
-/** The topology connects the groups without `peers`. Light nodes, and nodes that join later, need one that runs from the start. */
+/**
+ * Checks that the groups without `peers` still get peers. The topology connects them to each other, so light nodes and
+ * nodes that join later need such a group that runs from the start.
+ */
 function checkUnlisted(groups: readonly TestnetGroup[]): RuleViolation[] {
   const relaying = groups.filter(relays)
   const hasOpenGroup = relaying.some(({ peers, joins }) => !peers && !joins)
@@ -46,7 +50,10 @@ function checkUnlisted(groups: readonly TestnetGroup[]): RuleViolation[] {
   })
 }
 
-/** Names the nodes that the first node of a group does not reach through these groups; undefined when it reaches all. */
+/**
+ * Names the nodes that the first node of a group does not reach through these groups. Returns undefined if it reaches
+ * all.
+ */
 function unreachedFrom(start: TestnetGroup, groups: readonly TestnetGroup[]): string | undefined {
   const arePeers = (a: TestnetGroup, b: TestnetGroup): boolean =>
     (!a.peers && !b.peers) || Boolean(a.peers?.includes(b.name) || b.peers?.includes(a.name))

@@ -18,7 +18,10 @@ const hasIbcAccount = ({ spec }: Testnet): boolean =>
   describeProtocol(spec.chain.protocol).fundsIbc ??
   listedAccounts(spec.groups.map(({ client }) => client?.exec)) !== undefined
 
-/** Returns what is wrong with a testnet among all of its file. Without them, any name of another testnet is wrong. */
+/**
+ * Checks the uses and the bridges of a testnet against `all` testnets of its file. If `all` is omitted, every name of
+ * another testnet is an error.
+ */
 export function checkAmong(testnet: Testnet, all: readonly Testnet[] = [testnet]): RuleViolation[] {
   const { metadata, spec } = testnet
   const earlier = all.slice(0, all.indexOf(testnet))
@@ -55,14 +58,16 @@ export function checkAmong(testnet: Testnet, all: readonly Testnet[] = [testnet]
   const ofBridges = (spec.bridges ?? []).flatMap(({ name, from, to, ibc }, index, own) => {
     const path = ['spec', 'bridges', index]
     const before = [...earlier.flatMap(each => each.spec.bridges ?? []), ...own.slice(0, index)]
-    const ends = Object.entries({ from, to }).filter(([, end]) => end !== undefined && end !== metadata.name)
+    const ends = Object.entries({ from, to }).flatMap(([field, end]) =>
+      end === undefined || end === metadata.name ? [] : [{ field, end }],
+    )
     const isTaken = before.some(other => other.name === name)
     const chains = [from, to].flatMap(end => all.find(each => each.metadata.name === (end ?? metadata.name)) ?? [])
     const unfunded = ibc && chains.find(each => !hasIbcAccount(each))
     return [
       ...when(isTaken, [...path, 'name'], 'is the name of another bridge', 'choose another one'),
       ...when(ends.length === 0 || from === to, path, 'needs two testnets', 'name the other one in `from` or `to`'),
-      ...ends.flatMap(([field, end]) => unknown([...path, field], end!)),
+      ...ends.flatMap(({ field, end }) => unknown([...path, field], end)),
       ...when(
         unfunded,
         [...path, 'ibc'],
@@ -85,7 +90,7 @@ export function checkAmong(testnet: Testnet, all: readonly Testnet[] = [testnet]
   ]
 }
 
-/** Returns what is wrong with the fields themselves. */
+/** Checks `dependsOn` and `bridges` as far as that is possible without the other testnets. */
 export const checkForeignFields = ({ spec }: Testnet): RuleViolation[] => [
   ...when(
     spec.dependsOn && !runsClients(spec),

@@ -31,7 +31,7 @@ import { checkResolved } from './resolved.ts'
 import { checkForeignFields } from './several-testnets.ts'
 import { checkVariations } from './variations.ts'
 
-/** All violations of a Testnet that matches the schema. */
+/** Returns all violations of a Testnet that matches the schema. */
 export function checkTestnet(testnet: Testnet): RuleViolation[] {
   const unresolved = [...checkResolved(testnet), ...checkGeneratorSettings(testnet.spec.load?.generator)]
   if (unresolved.length > 0) return unresolved
@@ -78,7 +78,10 @@ const IN_LAYERS = 'write it in `spec.defaults` or in a group'
 const IN_GROUP = 'write it in the group that applications use'
 const SAME_IN_GROUP = 'it is the same for all nodes of a group: put this node into a separate group'
 
-/** The fix by path; `*` stands for any one part, `=x` at the end for a value instead of a field. */
+/**
+ * Each entry has the fix for a field that users may write in the wrong place. In a pattern, `*` stands for any one part
+ * of the path, and `=x` at the end matches the value `x`.
+ */
 const hints: readonly (readonly [pattern: string, fix: string])[] = [
   ['status', 'a file describes what to run, not its status: remove it'],
   ['spec.observability', NOT_YET],

@@ -13,6 +13,10 @@ const alternativeKind = {
     .extend({ chain: testnetSpecSchema.shape.chain }),
 }
 
+/**
+ * Checks that each variation is built in or has alternatives, and that each alternative has only the fields of a group
+ * or `chain`.
+ */
 export function checkVariations({ spec: { variations = {} } }: Testnet): RuleViolation[] {
   return Object.entries(variations).flatMap(([name, entry]): RuleViolation | RuleViolation[] => {
     const path: Path = ['spec', 'variations', name]

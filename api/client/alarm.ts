@@ -2,9 +2,9 @@
 import { z } from 'zod'
 import { alarmPatterns } from '../../foundation/text/alarm-patterns.ts'
 
-/** The one alarm with which a client gives up, as it may when its disk fails. */
+/** This is the only alarm with which a client gives up, as it may when its disk fails. */
 export const PANIC_ALARM = 'panic'
-/** The one alarm that fails no run: the client has turned a panic into the error of one transaction. */
+/** This is the only alarm that fails no run. The client has turned a panic into the error of one transaction. */
 export const TRANSACTION_PANIC_ALARM = 'transaction-panic'
 export const ASSERTION_ALARM = 'assertion'
 export const builtInAlarms: readonly string[] = [...Object.keys(alarmPatterns), ASSERTION_ALARM]
@@ -13,7 +13,7 @@ export const MAX_ALARM_LINES = 32
 export const MAX_ALARM_CHARS = 300
 /** The most assertions that a sidecar and a record list. */
 export const MAX_ASSERTIONS = 1_000
-/** Of the alarms of one name and node, so many of the first and of the latest are kept. */
+/** For each name of an alarm and each node, this many of the first alarms are kept, and as many of the latest. */
 const KEPT_AT_EACH_END = 8
 const MAX_RULES = 16
 
@@ -22,16 +22,16 @@ const name = z.string().regex(/^[a-z][a-z0-9-]{0,31}$/, 'expected up to 32 lower
 
 export const alarmSchema = z.object({
   kind: z.literal('alarm'),
-  /** When the client raised it, which may be before the start of the sidecar that reports it. */
+  /** When the client raised the alarm, which may be before the start of the sidecar that reports it. */
   at: z.number(),
   name,
-  /** Its name in `exec.processes`; absent for the main process. */
+  /** The name of the process in `exec.processes`. It is absent for the main process. */
   process: z.string().max(63).optional(),
   /** What happened, in one line. */
   text,
-  /** No run had reached the node by then, so no fault can have caused it. */
+  /** No run had reached the node when it raised the alarm, so no fault can have caused it. */
   isUnprovoked: z.literal(true).optional(),
-  /** The report. An alarm is sent again when that has grown. */
+  /** The lines of the client's report. The sidecar sends the alarm again when the report has grown. */
   lines: z.array(text).max(MAX_ALARM_LINES),
 })
 export type Alarm = z.infer<typeof alarmSchema>
@@ -45,7 +45,10 @@ export const assertionSchema = z.object({
 })
 export type AssertionEvent = z.infer<typeof assertionSchema>
 
-/** Returns the index at which the alarm belongs among the kept ones of its name and node; undefined when it is not kept. */
+/**
+ * Returns the index at which to store the alarm in `kept`, which has the alarms of the same name and node. Returns
+ * undefined if the alarm is not kept.
+ */
 export function placeOfAlarm(kept: readonly Alarm[], alarm: Alarm): number | undefined {
   const same = kept.findIndex(({ at, lines }) => at === alarm.at && lines[0] === alarm.lines[0])
   if (same >= 0) return same

@@ -1,4 +1,5 @@
-// `exec.api`, and the requests of `exec.submit` and the like: how Trellis talks to a client over HTTP (docs/guides/json-apis.md).
+// `exec.api`, and the requests of `exec.submit` and the like: how Trellis talks to a client over HTTP
+// (docs/guides/json-apis.md).
 
 import { z } from 'zod'
 import { namesIn, standardApiSpecs } from '../../clients/families/specs.ts'
@@ -25,7 +26,7 @@ export const requestFields = {
 export type ApiRequest = z.infer<z.ZodObject<typeof requestFields>>
 export const requestFieldNames = Object.keys(requestFields)
 
-/** Whether a mapping has any field of a request. */
+/** Returns whether a mapping has any field of a request. */
 export const hasRequest = (mapping: object): boolean => requestFieldNames.some(name => name in mapping)
 
 const headFields = {
@@ -45,16 +46,18 @@ const headFields = {
 }
 const blockFields = {
   height: expression('The height of the block. Default: `$height` in `block`, and `height` in `blocks`.'),
-  hash: expression('Its hash. Default: `hash`.'),
-  parent: expression('The hash of its parent. Default: `parent`.'),
-  time: expression('Its time, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`.'),
-  producer: expression('The name or public key of the validator that produced it.'),
-  transactions: expression(
-    'The ids of its transactions. `exec.submit` needs them. An item may also be an object with `id`, and with `failure` if it failed, or the `key` and `value` that it wrote.',
+  hash: expression('The hash of the block. Default: `hash`.'),
+  parent: expression('The hash of the parent block. Default: `parent`.'),
+  time: expression(
+    'The time of the block, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`.',
   ),
-  signers: expression('The validators that signed it.'),
-  doubleSigners: expression('The validators against which it contains a proof of double signing.'),
-  nextProposer: expression('The validator whose turn follows it.'),
+  producer: expression('The name or public key of the validator that produced the block.'),
+  transactions: expression(
+    'The ids of the transactions in the block, which `exec.submit` needs. An item may also be an object with `id`. It then has `failure` if it failed, or the `key` and `value` that it wrote.',
+  ),
+  signers: expression('The validators that signed the block.'),
+  doubleSigners: expression('The validators against which the block contains a proof of double signing.'),
+  nextProposer: expression('The validator whose turn is next.'),
 }
 export const headFieldNames = Object.keys(headFields) as (keyof typeof headFields)[]
 export const blockFieldNames = Object.keys(blockFields) as (keyof typeof blockFields)[]
@@ -69,7 +72,7 @@ const file = (description: string) =>
     .regex(/^[^-][^\n]*$/, 'expected the path of a file, not its content')
     .optional()
     .describe(
-      `${description} The path is relative to the node's folder; if it begins with \`./\`, or the node is attached, to this file.`,
+      `${description} The path is relative to the node's folder. If it begins with \`./\`, or the node is attached, it is relative to this file.`,
     )
 
 const tlsSettings = z.strictObject({
@@ -102,12 +105,12 @@ export const apiSettings = z.strictObject({
     .enum(standardApis)
     .optional()
     .describe(
-      'The standard API that the client serves. Without it, `head` and one of `block` and `blocks` map its API. With it, they replace single fields, apart from `height`, `hash` and `parent`. Their expressions then read the block at `$height` and `$hash` (from `eth_getBlockByHash`, `getblock`, `block` or `/eth/v2/beacon/blocks`), unless they have a request of their own.',
+      'The standard API that the client serves. Without it, `head` and one of `block` and `blocks` map its API. With it, they only replace single fields, but never `height`, `hash` or `parent`. Their expressions then read the block at `$height` and `$hash` (from `eth_getBlockByHash`, `getblock`, `block` or `/eth/v2/beacon/blocks`), unless they have a request of their own.',
     ),
   url: text
     .optional()
     .describe(
-      'Where the client serves its API: an http or https URL, with a user and a password if it needs them. All requests keep its query. Default: `http://{host}:{port.api}`.',
+      'Where the client serves its API: an http or https URL, with a user and a password if it needs them. All requests keep the query of this URL. Default: `http://{host}:{port.api}`.',
     ),
   headers: z
     .record(z.string().regex(/^[\w-]{1,128}$/, 'expected the name of an HTTP header'), text)
@@ -146,7 +149,7 @@ export const apiSettings = z.strictObject({
     .refine(all => Object.keys(all).length <= MAX_COMPARED, `may have at most ${MAX_COMPARED} requests`)
     .optional()
     .describe(
-      'Requests about the block at `$height` with `$hash`, by names of your choice. Their whole answers must be the same on every node and at every time. With `standard`, they are asked besides the usual ones.',
+      'Requests about the block at `$height` with `$hash`, by names of your choice. Their whole answers must be the same on every node and at every time. With `standard`, they are sent besides the usual ones.',
     ),
 })
 export type ApiSettings = z.infer<typeof apiSettings>
@@ -154,7 +157,7 @@ export type ApiSettings = z.infer<typeof apiSettings>
 export const submitRequest = z.strictObject({
   ...requestFields,
   id: expression(
-    'The id of the transaction, as blocks list it. Default: the answer. Computed from `$transaction` alone, it is also known after a timeout.',
+    'The id of the transaction, as blocks list it. If it is computed from `$transaction` alone, it is also known after a timeout. Default: the answer.',
   ),
   refused: expression(
     'True for an answer which says that the transaction will never be executed. It also gets `$status` and the `$error` of JSON-RPC. Default: HTTP 400, 413, 422 or 429. After any other error the outcome is unknown.',
@@ -170,7 +173,9 @@ export type SubmitRequest = z.infer<typeof submitRequest>
 
 export const lookupRequest = z.strictObject({
   ...requestFields,
-  absent: expression('True for an answer which says that the node does not know it. Default: HTTP 404, or `null`.'),
+  absent: expression(
+    'True for an answer which says that the node does not know the transaction. Default: HTTP 404, or `null`.',
+  ),
   height: expression('The height of its block, or `null` while it is pending. Default: `height`.'),
   hash: expression('The hash of its block.'),
   failed: expression('True if its execution failed, and false if it succeeded.'),
@@ -200,14 +205,17 @@ export const requestVariables = {
   produce: ['height', 'mark'],
 } as const
 
-/** Returns the same for the requests of the workload. There, `{id}` and `{key}` hide the placeholders of the node. */
+/**
+ * Returns the values that the requests of the workload get. In these requests, `{id}` and `{key}` hide the node's
+ * placeholders of the same names.
+ */
 export const walletVariables = ({ read }: { readonly read?: unknown }) => ({
   submit: ['transaction', ...(read ? ['key', 'value'] : [])],
   lookup: ['id'],
   read: ['key'],
 })
 
-/** Whether a text in a request is an expression. */
+/** Returns whether a text in a request is an expression. */
 export const isExpression = (value: unknown): value is string => typeof value === 'string' && value.startsWith('$')
 
 /** Returns `exec.api` in its long form. */
@@ -229,7 +237,7 @@ export function mappedUrl(base: string, prefix: string, path: string): string {
   const kept = search
     .slice(1)
     .split('&')
-    .filter(pair => !url.searchParams.has(pair.split('=')[0]!))
+    .filter(pair => !url.searchParams.has(pair.replace(/=.*/, '')))
   if (path !== '') url.search = [...kept, url.search.slice(1)].filter(Boolean).join('&')
   return url.href
 }

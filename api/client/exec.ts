@@ -1,5 +1,5 @@
-// `client.exec`: how a program is started and queried. Without a preset it describes the whole client; with one, each field replaces
-// what the preset would do.
+// `client.exec`: how a program is started and queried. Without a preset it describes the whole client; with one, each
+// field replaces what the preset would do.
 
 import { z } from 'zod'
 import { describeApi } from '../../clients/families/specs.ts'
@@ -21,10 +21,13 @@ import {
 } from './client-api.ts'
 import { fill, listPlaceholders, nodePlaceholders, peerPlaceholders, setupPlaceholders } from './placeholders.ts'
 
-/** A client starts within seconds, on a busy machine within tens of seconds. */
+/**
+ * The default limit for a client's first answer. A client starts within seconds, and on a busy machine within tens of
+ * seconds.
+ */
 export const USUAL_START_TIMEOUT_MS = 25_000
 export const MAX_STOP_TIMEOUT = '4m'
-/** A command of `setup` or `prepare` may import a chain or derive many keys. */
+/** The default limit for a command of `setup` or `prepare`, which may import a chain or derive many keys. */
 export const USUAL_COMMAND_TIMEOUT_MS = 300_000
 
 /** The name by which a fault selects the process of `exec.command`. */
@@ -38,7 +41,7 @@ export const clientPath = z
     /^[A-Za-z0-9_-][A-Za-z0-9._-]*(\/[A-Za-z0-9_-][A-Za-z0-9._-]*)*$/,
     'expected a path below the data of the node',
   )
-/** Also below a hidden folder, because `HOME` is the node's folder. */
+/** Unlike `clientPath`, this path may have hidden folders, because `HOME` is the node's folder. */
 const keptPath = z
   .string()
   .max(512)
@@ -98,7 +101,7 @@ export const execSettings = z.strictObject({
   command: command
     .optional()
     .describe(
-      `The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets its \`stopSignal\`. A word that begins with \`./\` or \`../\` is a path relative to this file, and the program \`{node}\` is Trellis' own Node.js. All commands may contain ${inBraces([...nodePlaceholders, 'port.NAME', ...listPlaceholders])} (docs/guides/own-client.md).`,
+      `The program and its arguments. It is required without a preset. It runs in the node's folder and must stay in the foreground until it gets its \`stopSignal\`. A word that begins with \`./\` or \`../\` is a path relative to this file. The program \`{node}\` is Trellis' own Node.js. All commands may contain ${inBraces([...nodePlaceholders, 'port.NAME', ...listPlaceholders])} (docs/guides/own-client.md).`,
     ),
   processes: z
     .array(sideProcess)
@@ -111,20 +114,20 @@ export const execSettings = z.strictObject({
     .record(shortName, port)
     .optional()
     .describe(
-      'Ports by name, outside of 17400 to 17999: a number for TCP, or a text such as `9000/udp`. Commands get them as `{port.NAME}`, because on one machine Trellis may move them. Default: those of the preset, or `p2p: 17450` and `api: 17451`.',
+      'Ports by name, outside of 17400 to 17999: a number for TCP, or a text such as `9000/udp`. On one machine Trellis may move them, so commands get them as `{port.NAME}`. Default: those of the preset, or `p2p: 17450` and `api: 17451`.',
     ),
   endpoints: z
     .record(shortName, z.string().max(512))
     .optional()
     .describe(
-      'The URLs that applications use, by name, with `{host}` and `{port.NAME}`; an empty text removes one. Prometheus scrapes `metrics`, and with `api: ethereum` Trellis looks there for a full mempool that the answers hide. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` that neither peers nor `listens` name (docs/guides/applications.md).',
+      'The URLs that applications use, by name. They may contain `{host}` and `{port.NAME}`. An empty text removes an endpoint. Prometheus scrapes `metrics`. With `api: ethereum`, Trellis also looks there for a full mempool that the answers hide. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` that neither peers nor `listens` name (docs/guides/applications.md).',
     ),
   closedMethods: z
     .array(z.string().min(1).max(128))
     .max(128)
     .optional()
     .describe(
-      "On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. A URL that names such a method is refused too. With this field those ports take no other body than JSON-RPC, and no TLS unless the preset sets it up, and the program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter.",
+      "On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. A URL that names such a method is refused too. With this field, those ports accept only JSON-RPC bodies. They accept TLS only if the preset sets it up. The program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter.",
     ),
   accounts: z
     .array(
@@ -136,12 +139,12 @@ export const execSettings = z.strictObject({
     .max(64)
     .optional()
     .describe(
-      "The accounts that your genesis funds, for `trellis env` and the library; the first group that lists any counts. Trellis spends from them only if the file has `spec.load`. With `api: ethereum`, the richest one then moves at most a quarter of its balance to the workload's own accounts, where the rest stays for later runs. Their keys are public, except for nodes that already run: there they derive from the first key of this list. With `api: cometbft` on a chain of the Cosmos SDK, they all send transfers to each other. Default: the preset's.",
+      "The accounts that your genesis funds, for `trellis env` and the library. Only the first group that lists any counts. Trellis spends from them only if the file has `spec.load`. With `api: ethereum`, the richest one then moves at most a quarter of its balance to the workload's own accounts. What is left stays there for later runs. The keys of those accounts are public, except with nodes that already run, where they derive from the first key of this list. With `api: cometbft` on a chain of the Cosmos SDK, the listed accounts send transfers to each other. Default: the preset's.",
     ),
   setup: commands
     .optional()
     .describe(
-      `Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain ${inBraces(setupPlaceholders)}. \`{nodes}\` is a JSON file with a list of all nodes. Each has \`name\`, \`group\`, \`index\`, \`weight\`, a field for each placeholder of a key, an id or the validator (\`key\`, \`id.enode\`, \`validator.index\` and so on), on a twin \`twinOf\`, and with direct connections or in pods \`host\`, \`port\` and \`port.NAME\`. All values but \`weight\` are texts. The commands can hand over ids and accounts in trellis-identities.json (docs/guides/own-client.md).`,
+      `Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain ${inBraces(setupPlaceholders)}. \`{nodes}\` is a JSON file with a list of all nodes. Each has \`name\`, \`group\`, \`index\`, \`weight\`, and a field for each placeholder of a key, an id or the validator (\`key\`, \`id.enode\`, \`validator.index\` and so on). A twin also has \`twinOf\`. With direct connections or in pods, a node also has \`host\`, \`port\` and \`port.NAME\`. All values but \`weight\` are texts. The commands can hand over ids and accounts in trellis-identities.json (docs/guides/own-client.md).`,
     ),
   prepare: commands
     .optional()
@@ -149,7 +152,7 @@ export const execSettings = z.strictObject({
   startTimeout: duration({ min: '1s', max: '1h' })
     .optional()
     .describe(
-      'How long the client may take from its start to its first answer, and each command of `setup` and `prepare` to end. Default: `25s` for the answer, `5m` for a command.',
+      'How long the client may take from its start to its first answer. It also limits each command of `setup` and `prepare`. Default: `25s` for the answer, `5m` for a command.',
     ),
   stopTimeout: duration({ min: '1s', max: MAX_STOP_TIMEOUT })
     .optional()
@@ -165,12 +168,12 @@ export const execSettings = z.strictObject({
     .max(16)
     .optional()
     .describe(
-      'The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. A client that has not answered yet may also exit with 1, unless it is a service or geth.',
+      'The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other code fails a run. So does every exit that was not requested. A client that has not answered yet may also exit with 1, unless it is a service or geth.',
     ),
   alarms: alarmSettings
     .optional()
     .describe(
-      'The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in, and so is `transaction-panic`, which gives only a remark in a run that generates transactions (docs/guides/assertions.md).',
+      'The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in. So is `transaction-panic`, which gives only a remark in a run that generates transactions (docs/guides/assertions.md).',
     ),
   status: command
     .optional()
@@ -180,12 +183,12 @@ export const execSettings = z.strictObject({
   watch: command
     .optional()
     .describe(
-      'Like `status`, but the command keeps running: for each line with a height on its standard input, it prints the JSON as one line.',
+      'Like `status`, but the command keeps running. For each line with a height on its standard input, it prints the JSON as one line.',
     ),
   stored: command
     .optional()
     .describe(
-      'The command that reads the data of the stopped client, and prints the height of the newest block in it, or JSON with `height` and `hash`. It runs before each start on old data, must end within `startTimeout`, and must not change the data. Blocks in a write-ahead log count. With it, Trellis measures the durability of a client that does not answer without its peers.',
+      'The command that reads the data of the stopped client, and prints the height of the newest block in it, or JSON with `height` and `hash`. It runs before each start on old data. It must end within `startTimeout`, and must not change the data. Blocks in a write-ahead log count. With this command, Trellis measures the durability of a client that does not answer without its peers.',
     ),
   api: z
     .union([z.enum(standardApis), apiSettings], { error: 'expected the name of a standard API, or fields' })
@@ -197,7 +200,7 @@ export const execSettings = z.strictObject({
     .union([command, submitRequest], { error: 'expected a command as a list of words, or a request' })
     .optional()
     .describe(
-      'The command that sends the text `{transaction}` as a transaction and prints its id within 10 s, or such a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions.',
+      'The command that sends the text `{transaction}` as a transaction and prints its id within 10 s. It may also be a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions.',
     ),
   lookup: lookupRequest
     .optional()
@@ -216,7 +219,7 @@ export const execSettings = z.strictObject({
   validators: changeSettings
     .optional()
     .describe(
-      "How the fault `validator` changes the set: a command or a request for each change, which runs in the node that it is about and must end within 30 s. `{weight}` is in the units of the Testnet's `weight`. With `join`, full nodes get a validator key too (docs/guides/validators.md). Default: what the preset or the standard API can do.",
+      "How the fault `validator` changes the set: a command or a request for each change. It runs in the node whose place changes, and must end within 30 s. `{weight}` is in the units of the Testnet's `weight`. With `join`, full nodes get a validator key too (docs/guides/validators.md). Default: what the preset or the standard API can do.",
     ),
   peer: clientText
     .optional()
@@ -227,7 +230,7 @@ export const execSettings = z.strictObject({
     .enum(['all', 'once'])
     .optional()
     .describe(
-      'Which peers a node dials, and gets in `{peers}`. With `all`, both nodes of a pair list each other. With `once` only one does, for a client that cannot handle two connections to a peer; pods with direct connections ignore that. Default: `once` with the presets cometbft, cosmos, btcd and geth, otherwise `all`.',
+      'Which peers a node dials, and gets in `{peers}`. With `all`, both nodes of a pair list each other. With `once` only one does, for a client that cannot handle two connections to a peer. Pods with direct connections ignore `once`. Default: `once` with the presets cometbft, cosmos, btcd and geth, otherwise `all`.',
     ),
   member: clientText
     .optional()
@@ -244,14 +247,17 @@ export const execSettings = z.strictObject({
 })
 export type ExecSettings = z.infer<typeof execSettings>
 
-/** Returns the time limits for a client's first answer and for its shutdown, and that for each command of `setup` and `prepare` if the file sets one. */
+/**
+ * Returns the time limits for a client's first answer and for its shutdown. `commandTimeoutMs` limits each command of
+ * `setup` and `prepare`, and is present only if the file sets `startTimeout`.
+ */
 export const timeoutsOf = ({ startTimeout, stopTimeout }: ExecSettings = {}) => ({
   startTimeoutMs: startTimeout ? milliseconds(startTimeout) : USUAL_START_TIMEOUT_MS,
   stopTimeoutMs: stopTimeout ? milliseconds(stopTimeout) : USUAL_STOP_TIMEOUT_MS,
   ...(startTimeout && { commandTimeoutMs: milliseconds(startTimeout) }),
 })
 
-/** Returns the words of a field such as `submit`; undefined for a request. */
+/** Returns the words of a field such as `submit`. Returns undefined for a request. */
 export const commandIn = (action: string[] | ApiRequest | undefined): string[] | undefined =>
   Array.isArray(action) ? action : undefined
 
@@ -270,14 +276,14 @@ export function walletRequestsOf(
   }
 }
 
-/** Whether the file, and not a preset, says how the client is queried. */
+/** Returns whether the file, and not a preset, says how the client is queried. */
 export const hasOwnQuery = (exec: ExecSettings = {}): boolean => Boolean(exec.status ?? exec.watch ?? exec.api)
 
 /** Returns the `accounts` of the first group that lists any. */
 export const listedAccounts = (groups: readonly (ExecSettings | undefined)[]): ExecSettings['accounts'] =>
   groups.find(exec => exec?.accounts?.length)?.accounts
 
-/** Whether the file gives Trellis a way to send transactions. */
+/** Returns whether the file gives Trellis a way to send transactions. */
 export const sendsTransactions = ({ submit, api }: ExecSettings = {}): boolean =>
   submit !== undefined ||
   standardApis.some(name => name === apiSettingsOf(api).standard && !describeApi(name).isReadOnly)

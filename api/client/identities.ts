@@ -4,14 +4,14 @@ import { execSettings } from './exec.ts'
 
 export const IDENTITIES_FILE = 'trellis-identities.json'
 
-/** It is put into files that are already rendered, so it must need no quotes. */
+/** An identity is put into files that are already rendered, so it may have only characters that need no quotes. */
 const identity = z.string().regex(/^[\w+/=.:-]{1,256}$/, 'expected 1 to 256 letters, digits and characters of _+/=.:-')
 
 export const nodeIdentitiesSchema = z.record(
   z.string(),
   z.strictObject({
     id: identity.optional(),
-    /** What blocks call its validator. */
+    /** The ids by which blocks name the node's validator. */
     validator: z.union([identity, z.array(identity).min(1).max(8)]).optional(),
   }),
 )

@@ -1,4 +1,6 @@
-// The names in braces that a client's commands, environment and files may contain. docs/guides/own-client.md explains them.
+// The names in braces that a client's commands, environment and files may contain. docs/guides/own-client.md explains
+// them.
+import { required } from '../../foundation/required.ts'
 
 /** The forms in which programs write the identity of a node. */
 export const identityPlaceholders = ['id', 'id.libp2p', 'id.secp256k1', 'id.enode', 'id.libp2p.secp256k1'] as const
@@ -21,14 +23,20 @@ export const nodePlaceholders = [
   'validator.name',
   ...identityPlaceholders,
 ] as const
-/** Each of these stands for nodes, and with `.GROUP` for those of one group. A plural joins them, a singular repeats its word. */
+/**
+ * Each of these placeholders stands for all nodes, or with `.GROUP` for the nodes of one group. A plural joins the
+ * nodes into one text. A singular repeats its item of a list for each node.
+ */
 export const listPlaceholders = ['peers', 'members', 'peer', 'member'] as const
 /** The placeholders of one peer or member, besides `port.NAME`. */
 export const peerPlaceholders = ['name', ...identityPlaceholders, 'host', 'port', 'index', 'validator.index'] as const
 /** The placeholders of `exec.setup`, which belongs to no node. */
 export const setupPlaceholders = ['home', 'chain', 'genesis', 'nodes'] as const
 
-/** Wider than the known names, so that a misspelt one is found. No object of JSON or JSONata and no list of a shell looks like it. */
+/**
+ * This pattern matches more than the known names, so that a misspelt name is found. It matches no object of JSON or
+ * JSONata, and no list of a shell.
+ */
 const NAME = String.raw`[A-Za-z]\w*(?:[.-]\w+)*`
 /** `{{name}}` is the text `{name}`. `${name}` belongs to the shell, and `%{name}` to curl. */
 const PLACEHOLDER = new RegExp(String.raw`\{\{(${NAME})\}\}|(?<![$%])\{(${NAME})\}`, 'g')
@@ -59,8 +67,10 @@ export function fill<T>(
   values: PlaceholderValues | Readonly<Record<string, string>>,
   later: readonly string[] = [],
 ): T {
-  const valueOfName: PlaceholderValues = name =>
-    typeof values === 'function' ? values(name) : Object.hasOwn(values, name) ? values[name] : undefined
+  const valueOfName: PlaceholderValues = name => {
+    if (typeof values === 'function') return values(name)
+    return Object.hasOwn(values, name) ? values[name] : undefined
+  }
   const inText = (text: string, repeated?: string): string =>
     text.replace(PLACEHOLDER, (whole, escaped: string | undefined, name: string) => {
       if (later.includes(escaped ?? name)) return whole
@@ -87,6 +97,8 @@ export function fill<T>(
 export const fillFirst = <T>(document: T, values: Readonly<Record<string, string>>): T =>
   JSON.parse(JSON.stringify(document), (_, part) =>
     typeof part === 'string'
-      ? part.replace(PLACEHOLDER, (whole, _escaped, name) => (Object.hasOwn(values, name) ? values[name]! : whole))
+      ? part.replace(PLACEHOLDER, (whole, _escaped, name) =>
+          Object.hasOwn(values, name) ? required(values[name], 'placeholder', name) : whole,
+        )
       : part,
   )

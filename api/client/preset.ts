@@ -1,5 +1,8 @@
-// The kind Preset, and how the presets that a Testnet names become part of it (docs/guides/write-a-preset.md). sdk/presets.ts reads the files.
+// The kind Preset, and how the presets that a Testnet names become part of it (docs/guides/write-a-preset.md).
+// sdk/presets.ts reads the files.
+
 import { z } from 'zod'
+import { required } from '../../foundation/required.ts'
 import { type Variations, withPresetVariations } from '../experiment/variations.ts'
 import { formatPath, type Path, type Problem, type RuleViolation } from '../parsing/errors.ts'
 import { valueAt } from '../parsing/explain.ts'
@@ -9,7 +12,7 @@ import { isPresetFile } from '../testnet/protocols.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** The fields of its parts are checked in the Testnet, which may complete them. */
+/** The parts of a preset are checked only in the Testnet that uses it, because the Testnet may complete them. */
 const presetSchema = z.strictObject({
   ...documentHeader('Preset', objectName(63, 'besu')),
   spec: z.strictObject({
@@ -21,20 +24,29 @@ const presetSchema = z.strictObject({
 })
 export const presetKind: Kind<z.infer<typeof presetSchema>> = { kind: 'Preset', schema: presetSchema }
 
+/**
+ * The fields of one preset. A preset may build on others, so a client has a list of layers, of which later ones win.
+ */
 export interface PresetLayer {
   readonly chain: Fields
   readonly client: Fields
   readonly service?: Fields | undefined
   readonly variations: Fields
-  /** Present in a layer that `chain.periods: short` has made of an alternative. */
+  /** This field is present in a layer that `chain.periods: short` has made of an alternative. */
   readonly isShort?: true
   /** Returns the violation with its place in the preset's file. */
   problem(violation: RuleViolation): Problem
 }
-/** Returns the preset that `from` names, after those that it builds on, or why there is none. */
+/**
+ * Returns the layers of the preset that `from` names, with those that it builds on first. Returns a message and a fix
+ * if there is no such preset.
+ */
 export type PresetReader = (from: string) => PresetLayer[] | Pick<RuleViolation, 'message' | 'fix'>
 
-/** Returns the preset file that a `client` names, the field that names it, and its other fields; undefined if it names none. */
+/**
+ * Returns the preset file that a `client` names, the field that names it, and its other fields. Returns undefined if it
+ * names none.
+ */
 export function splitClient(client: unknown): { from: string; field: Path; rest: Fields } | undefined {
   if (isPresetFile(client)) return { from: client, field: [], rest: {} }
   if (!isFields(client)) return undefined
@@ -43,7 +55,7 @@ export function splitClient(client: unknown): { from: string; field: Path; rest:
   return typeof client.from === 'string' ? { from: client.from, field: ['from'], rest: without('from') } : undefined
 }
 
-/** Returns a Testnet as it is written, with the fields of its presets below its own. */
+/** Merges the presets of the clients and services into a Testnet as it is written. The Testnet's own fields win. */
 export function resolvePresets(written: object, read: PresetReader): Resolution {
   const ofClients = resolveClients(written, read)
   const spec = valueAt(ofClients.plain, ['spec'])
@@ -54,7 +66,7 @@ export function resolvePresets(written: object, read: PresetReader): Resolution 
     if (!isFields(whole) || typeof whole.from !== 'string') return whole
     const { from, ...service } = whole
     const layers = read(from)
-    const preset = Array.isArray(layers) ? layers.at(-1)!.service : undefined
+    const preset = Array.isArray(layers) ? required(layers.at(-1), 'preset', from).service : undefined
     if (Array.isArray(layers)) uses.set(index, { service, layers })
     const why = Array.isArray(layers)
       ? { message: 'describes no `service`', fix: 'name the preset of a service' }
@@ -97,7 +109,7 @@ function resolveClients(written: object, read: PresetReader): Resolution {
   })
   if (uses.length === 0) return { ...unchanged, violations }
 
-  // The presets have taken their short periods, so the field has done its work.
+  // The presets have applied their short periods, so `chain.periods` is removed.
   const isShortened = uses.some(({ layers }) => layers.some(({ isShort }) => isShort))
   const { periods: __, ...withoutPeriods } = ownChain
   const chain = override(...uses.map(use => use.chain), isShortened ? withoutPeriods : ownChain)
@@ -110,8 +122,8 @@ function resolveClients(written: object, read: PresetReader): Resolution {
   })
   const { chain: _, ...spec } = valueAt(testnet, ['spec']) as Fields
   const { variations: ownVariations = {} } = spec
-  // The settings of one client mean nothing to another.
-  const isOneClient = uses.length === groups.length && uses.every(({ from }) => from === uses[0]!.from)
+  // The variations of a preset apply only if all groups use it, because another client would not understand them.
+  const isOneClient = uses.length === groups.length && new Set(uses.map(({ from }) => from)).size === 1
   const offered = uses.flatMap(use => use.layers.map(layer => layer.variations))
   const ofPreset = Object.entries(Object.assign({}, ...offered)).filter(
     ([name, entry]) => entry !== false && (isOneClient || valueAt(ownVariations, [name]) === false),
@@ -140,7 +152,9 @@ function resolveClients(written: object, read: PresetReader): Resolution {
   }
 }
 
-/** Adds a layer for each alternative that is named `short` and has a calendar. A search then leaves its variation alone. */
+/**
+ * Adds a layer for each alternative that is named `short` and has a calendar. A search then leaves its variation alone.
+ */
 function withShortPeriods(layers: readonly PresetLayer[]): PresetLayer[] {
   const offered = new Map(
     layers.flatMap(layer => Object.entries(layer.variations).map(([name, entry]) => [name, { entry, layer }] as const)),
@@ -157,7 +171,9 @@ function withShortPeriods(layers: readonly PresetLayer[]): PresetLayer[] {
 
 const listsNodes = (group: unknown): boolean => ['nodes', 'containers', 'pods'].some(field => valueAt(group, [field]))
 
-/** Adds what follows from a list of nodes that already run: their number, and that no protocol of Trellis starts them. */
+/**
+ * Adds what follows from a list of nodes that already run: their number, and that no protocol of Trellis starts them.
+ */
 function withAttachedDefaults(testnet: object): object {
   const spec = valueAt(testnet, ['spec'])
   if (!isFields(spec) || !Array.isArray(spec.groups) || !spec.groups.some(listsNodes)) return testnet
@@ -167,12 +183,16 @@ function withAttachedDefaults(testnet: object): object {
   return { ...testnet, spec: override({ chain: { protocol: 'exec' } }, { ...spec, groups }) }
 }
 
-/** Returns what a preset says about reading a node. Only the testnet's own file may let Trellis write to one that runs. */
+/**
+ * Returns only the part of a preset that says how to read a node. Only the testnet's own file may let Trellis write to
+ * a node that already runs.
+ */
 function readingPart({ chain: { finality, promises }, client, problem }: PresetLayer, mayWrite: boolean): PresetLayer {
   const given = (fields: Fields) => Object.fromEntries(Object.entries(fields).filter(([, it]) => it !== undefined))
   const { api, status, watch, produce, submit, lookup, read } = isFields(client.exec) ? client.exec : ({} as Fields)
   const url = isFields(api) && typeof api.url === 'string' ? api.url.replace(/^https?:\/\/[^/]*/, '{url}') : undefined
-  // A preset that changes the set knows its members by the names that it has given them.
+  // A preset that changes the validator set knows the validators by names that it has given them, so that field is
+  // dropped.
   const changesSet = isFields(client.exec) && client.exec.validators !== undefined
   const head =
     isFields(api) && isFields(api.head)
@@ -183,18 +203,22 @@ function readingPart({ chain: { finality, promises }, client, problem }: PresetL
     status,
     watch,
   })
-  // Commands would need the preset's own programs and files.
+  // Only requests are taken over. Commands would need the preset's own programs and files.
   if (mayWrite && isFields(submit)) Object.assign(exec, given({ submit, lookup, read }))
-  // Such a lottery is the one that Trellis holds when it asks for the blocks.
+  // With `produce`, the lottery is the one that Trellis holds when it asks for blocks, so it says nothing about these
+  // nodes.
   const isOurs = produce !== undefined && isFields(promises) && promises.blocks === 'lottery'
-  // Fresh reads are a promise about its `exec.read`.
+  // `freshReads` is a promise about the preset's `exec.read`, so it is dropped without that request.
   const kept = isFields(promises)
     ? given({ ...promises, ...(!exec.read && { freshReads: undefined }), ...(isOurs && { blocks: 'unknown' }) })
     : promises
   return { chain: given({ finality, promises: kept }), client: { exec }, variations: {}, problem }
 }
 
-/** Later layers win. Objects are merged field by field, `null` removes a field, and any other value replaces it. */
+/**
+ * Merges the layers, of which later ones win. Objects are merged field by field, `null` removes a field, and any other
+ * value replaces it.
+ */
 const override = (...layers: readonly Fields[]): Fields => layers.reduce(overrideWith)
 
 function overrideWith(below: Fields, above: Fields): Fields {
@@ -207,7 +231,10 @@ function overrideWith(below: Fields, above: Fields): Fields {
   return Object.fromEntries(fields)
 }
 
-/** `args` and `exec.keep` name what is added to a preset. A testnet must not drop the signing state of its preset by keeping a log. */
+/**
+ * Merges the settings of a client over those of its preset. `args` and `exec.keep` are appended instead of replaced.
+ * Otherwise a testnet that keeps a log would drop the signing state that its preset keeps.
+ */
 export function overrideClient(below: Fields, above: Fields): Fields {
   const [args, keep] = [['args'], ['exec', 'keep']].map(path => {
     const lists = [below, above].map(layer => valueAt(layer, path))
@@ -221,7 +248,10 @@ function chainOf(layers: readonly PresetLayer[]): Fields {
   return { protocol: chain.execution === undefined ? 'exec' : 'trellis', ...chain }
 }
 
-/** A testnet has one chain. Its file decides between presets that differ, but cannot give a preset another protocol. */
+/**
+ * Checks that the presets agree on the chain. The Testnet's file decides where they differ, but it cannot give a preset
+ * another protocol.
+ */
 function checkChain(ofPreset: Fields, own: Fields, merged: Fields, path: Path): RuleViolation[] {
   if (own.protocol !== undefined && own.protocol !== ofPreset.protocol)
     return [
@@ -248,7 +278,11 @@ function checkChain(ofPreset: Fields, own: Fields, merged: Fields, path: Path): 
   return differences([], ofPreset)
 }
 
-/** Returns the violation at its place in the last layer that has most of its path; undefined if that is the Testnet. */
+/**
+ * Returns the violation as a problem in the preset that wrote the field. That is the last layer which has the longest
+ * part of its path. Returns undefined if the Testnet itself wrote the field.
+ * @param skipped The number of parts at the start of the path that the preset does not have.
+ */
 function inPreset(
   violation: RuleViolation,
   skipped: number,
@@ -261,9 +295,11 @@ function inPreset(
   const deepest = Math.max(...layers.map(depthIn))
   if (depthIn(own) >= deepest) return undefined
   const message = violation.message.replace(formatPath(violation.path.slice(0, skipped)), 'spec')
-  return layers
-    .findLast(layer => depthIn(layer) === deepest)!
-    .problem({ ...violation, message, path: ['spec', ...path] })
+  const source = required(
+    layers.findLast(layer => depthIn(layer) === deepest),
+    'the preset with the field',
+  )
+  return source.problem({ ...violation, message, path: ['spec', ...path] })
 }
 
 const isFields = (value: unknown): value is Fields =>

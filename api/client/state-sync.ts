@@ -2,6 +2,7 @@
 
 import { describeProtocol, executionSpecs } from '../../clients/families/specs.ts'
 import { settingIn } from '../../clients/spec/setting-in.ts'
+import { required } from '../../foundation/required.ts'
 import { clientWithPeriods, type PeriodsSpec } from '../testnet/preset-calendar.ts'
 import type { Protocol } from '../testnet/protocols.ts'
 import { protocols } from '../testnet/protocols.ts'
@@ -9,24 +10,27 @@ import { type Testnet, topologyOf } from '../testnet/testnet.ts'
 
 const stateSyncProtocols: readonly Protocol[] = protocols.filter(name => describeProtocol(name).snapshotInterval)
 
-/** Whether the clients of the testnet are set to take snapshots, because some of them start from one. */
+/** Returns whether the clients of the testnet are set to take snapshots, because some of them start from one. */
 export const hasStateSync = ({ chain: { protocol = 'trellis' } = {}, groups }: PeriodsSpec): boolean =>
   stateSyncProtocols.includes(protocol) && groups.some(({ sync }) => sync === 'snapshot')
 
-/** Returns the height of the testnet's first snapshot, which is also the longest wait for the next; undefined if it has none. */
+/**
+ * Returns the height of the testnet's first snapshot, which is also the longest wait for the next. Returns undefined if
+ * it has none.
+ */
 export function firstSnapshotHeight(spec: PeriodsSpec): number | undefined {
   if (spec.chain?.execution && spec.groups.some(({ sync }) => sync === 'snapshot'))
     return executionSpecs[spec.chain.execution].firstSnapshotHeight
   if (!hasStateSync(spec)) return undefined
-  const { snapshotInterval } = describeProtocol(spec.chain?.protocol)
-  const intervals = spec.groups.map(({ client }) => snapshotInterval!(clientWithPeriods(spec, client))).filter(Boolean)
+  const snapshotInterval = required(describeProtocol(spec.chain?.protocol).snapshotInterval, 'the snapshot interval')
+  const intervals = spec.groups.map(({ client }) => snapshotInterval(clientWithPeriods(spec, client))).filter(Boolean)
   return intervals.length > 0 ? Math.min(...intervals) : undefined
 }
 
 const prunes = (spec: PeriodsSpec, client: unknown): boolean =>
   Number(settingIn(clientWithPeriods(spec, client), 'retain-blocks')) > 0
 
-/** Whether some nodes are configured to delete old blocks. */
+/** Returns whether some nodes are configured to delete old blocks. */
 export const prunesBlocks = (spec: PeriodsSpec): boolean =>
   Boolean(describeProtocol(spec.chain?.protocol).canPrune) && spec.groups.some(({ client }) => prunes(spec, client))
 

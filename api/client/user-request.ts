@@ -1,4 +1,4 @@
-// A request of the user, as a check and a service have it. clients/checks/user-requests.ts sends it.
+// An HTTP request that the user writes for a check or a service. clients/checks/user-requests.ts sends it.
 import { z } from 'zod'
 import { requestFields } from './client-api.ts'
 

@@ -30,7 +30,10 @@ export const conditionsSchema = z.array(conditionSchema).max(MAX_CONDITIONS).opt
 export const testnetConditions = ['Provisioned', 'Connected', 'Converged', 'Finalizing', 'Ready'] as const
 export type TestnetCondition = (typeof testnetConditions)[number]
 
-/** Whether it is `Reconciling` or `Stalled`. These repeat for deployment tools why `Ready` is false, and are bad when true. */
+/**
+ * Returns whether the condition is `Reconciling` or `Stalled`. These two tell deployment tools why `Ready` is false, so
+ * `True` is their bad state.
+ */
 export const isProgressCondition = ({ type }: Pick<Condition, 'type'>): boolean =>
   type === 'Reconciling' || type === 'Stalled'
 

@@ -1,4 +1,5 @@
-// `expose`: how the applications of a cluster, and those outside it, reach the endpoints of a group (docs/guides/kubernetes/platform.md).
+// `expose`: how the applications of a cluster, and those outside it, reach the endpoints of a group
+// (docs/guides/kubernetes/platform.md).
 import { z } from 'zod'
 import { annotationsSchema, objectName, subdomainName } from '../parsing/metadata.ts'
 import { kubernetesObject } from './pod-options.ts'
@@ -19,7 +20,7 @@ const peer = z.strictObject({
   ipBlock: z
     .strictObject({
       cidr: cidr.describe('The addresses that may connect.'),
-      except: z.array(cidr).max(16).optional().describe('Those among them that may not.'),
+      except: z.array(cidr).max(16).optional().describe('The addresses in `cidr` that may not connect.'),
     })
     .optional()
     .describe('Callers outside the cluster. Not with the selectors.'),
@@ -58,7 +59,7 @@ export const exposeSchema = z
       .enum(['ClusterIP', 'NodePort', 'LoadBalancer'])
       .optional()
       .describe(
-        "Type of the Service. The latter two need an `ipBlock` in `from`, and the operator's chart must allow them in `limits.serviceTypes`. Default: `ClusterIP`.",
+        "Type of the Service. `NodePort` and `LoadBalancer` need an `ipBlock` in `from`. The operator's chart must also allow them in `limits.serviceTypes`. Default: `ClusterIP`.",
       ),
     annotations: annotationsSchema.optional().describe('Annotations of the Service.'),
     from: z

@@ -3,13 +3,13 @@
 import { z } from 'zod'
 import { objectName, subdomainName } from '../parsing/metadata.ts'
 
-/** The API server checks it in the object that the operator makes. */
+/** The API server checks such a value in the object that the operator makes of it. */
 const kubernetesObject = z.record(z.string(), z.unknown())
 
 const pullPolicies = ['Always', 'IfNotPresent', 'Never'] as const
 
 const id = z.int().min(0).max(2_147_483_647).optional()
-const optional = z.boolean().optional().describe('With `true` the pod also starts without it.')
+const optional = z.boolean().optional().describe('With `true` the pod starts even if this is missing.')
 const source = (kind: string) =>
   z.strictObject({ name: subdomainName('signer').describe(`A ${kind} in the namespace of the testnet.`), optional })
 const keyOf = (kind: string) =>
@@ -36,7 +36,7 @@ const securityContext = z.strictObject({
 
 const variable = z.strictObject({
   name: z.string().min(1).max(256).describe('Name of the variable.'),
-  value: z.string().max(4_096).optional().describe('Its value. Not with `valueFrom`.'),
+  value: z.string().max(4_096).optional().describe('The value of the variable. Not with `valueFrom`.'),
   valueFrom: z
     .strictObject({ secretKeyRef: keyOf('Secret'), configMapKeyRef: keyOf('ConfigMap') })
     .optional()
@@ -49,12 +49,15 @@ const variables = z.strictObject({
   configMapRef: source('ConfigMap').optional().describe('A ConfigMap whose keys become variables.'),
 })
 
-/** `projected` is not among them, because it can mount the token of the service account. */
+/**
+ * The kinds of volumes that a user may add. `projected` is left out, because it can mount the token of the service
+ * account.
+ */
 export const volumeKinds = ['configMap', 'secret', 'emptyDir', 'persistentVolumeClaim', 'ephemeral'] as const
 const volumeName = objectName(50, 'certificates')
 const volumeKind = kubernetesObject.optional().describe('As in a volume of a pod.')
 const volume = z.strictObject({
-  name: volumeName.describe('The name by which `volumeMounts` refers to it.'),
+  name: volumeName.describe('The name by which `volumeMounts` refers to the volume.'),
   ...(Object.fromEntries(volumeKinds.map(kind => [kind, volumeKind])) as Record<
     (typeof volumeKinds)[number],
     typeof volumeKind
@@ -67,9 +70,9 @@ const mount = z.strictObject({
     .string()
     .max(512)
     .regex(/^\/./, 'expected an absolute path')
-    .describe("Where it appears. It must lie outside of the node's folder."),
+    .describe("Where the volume is mounted. It must lie outside of the node's folder."),
   subPath: z.string().min(1).max(512).optional().describe('The file or folder of the volume. Default: all of it.'),
-  readOnly: z.boolean().optional().describe('Default: `false`.'),
+  readOnly: z.boolean().optional().describe('Whether the mount is read-only. Default: `false`.'),
 })
 
 const egressRule = z.strictObject({
@@ -78,7 +81,12 @@ const egressRule = z.strictObject({
     .min(1)
     .max(16)
     .describe('The destinations: `podSelector`, `namespaceSelector` or `ipBlock`, as in a NetworkPolicy.'),
-  ports: z.array(kubernetesObject).min(1).max(16).optional().describe('As in a NetworkPolicy. Default: all.'),
+  ports: z
+    .array(kubernetesObject)
+    .min(1)
+    .max(16)
+    .optional()
+    .describe('The allowed ports, as in a NetworkPolicy. Default: all.'),
 })
 
 const list = <T extends z.ZodType>(item: T, most: number, description: string) =>
@@ -88,7 +96,7 @@ export const podContents = {
   securityContext: securityContext
     .optional()
     .describe(
-      "The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the default is the image's user, and processes have yours.",
+      "The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532. `{}` leaves them to the platform or the image. On one machine, containers default to the image's user, and processes run as you.",
     ),
   imagePullSecrets: list(
     z.strictObject({ name: subdomainName('registry').describe('A Secret in the namespace of the testnet.') }),

@@ -9,7 +9,7 @@ export const MAX_POD_MEMBERS = 256
 export const selectsPods = ({ groups }: { readonly groups: readonly { readonly pods?: unknown }[] }): boolean =>
   groups.some(({ pods }) => pods !== undefined)
 
-/** The refusal of the other ways to name nodes, by the command and by the API server. */
+/** The command and the API server both give this refusal for the other ways to name nodes. */
 export const ONLY_PODS = {
   message: '`nodes`, `commands`, `containers` and `compose` do not work in a cluster',
   fix: 'select pods with `pods`, or run `trellis up` without a cluster',
@@ -28,37 +28,41 @@ export const freezeLimitSchema = z.strictObject({
 export type FreezeLimit = z.infer<typeof freezeLimitSchema>
 
 export const podMemberSchema = z.strictObject({
-  name: z.string().max(63).describe('Name of the node in faults and verdicts, which is that of its first pod.'),
+  name: z.string().max(63).describe('Name of the node in faults and verdicts, which is the name of its first pod.'),
   group: z.string().max(63).describe('The group that selects it.'),
-  pod: z.string().max(253).describe('Name of its latest pod.'),
+  pod: z.string().max(253).describe('Name of the latest pod of the node.'),
   uid: z.string().max(64).describe('The uid of that pod.'),
   owner: z.string().max(320).optional().describe('The controller that would replace the pod under another name.'),
   freezeLimit: freezeLimitSchema.optional().describe('The pauses and kills that its liveness probe allows.'),
-  goneSince: z.iso.datetime().max(64).optional().describe('Since when it has had no pod.'),
-  identity: identitySchema.optional().describe('What the node has said of itself. Absent until it has answered.'),
+  goneSince: z.iso.datetime().max(64).optional().describe('The time since which the node has had no pod.'),
+  identity: identitySchema.optional().describe('The identity that the node has reported. Absent until it answers.'),
 })
 export type PodMember = z.infer<typeof podMemberSchema>
 
 /** The routes on the administration port of an observer. */
 export const observerRoutes = { aim: '/v1/observed/pod', node: '/v1/observed/node', silence: '/v1/observed/silence' }
-/** An observer reads an address only for this long after the last call, because another pod may get it. */
+/**
+ * An observer reads a pod's address only for this long after the last call that aimed it there, because another pod may
+ * get the address.
+ */
 export const AIM_LEASE_MS = 15_000
 export const AIM_EVERY_MS = 2_000
 
+/** The body of the call that aims an observer, which means that it tells the observer which pod to read. */
 export const observerAimSchema = z.strictObject({
   /** While a runner keeps calling, the operator's calls change nothing. */
   by: z.enum(['operator', 'runner']),
-  /** Absent while the node has no pod with an address. */
+  /** This field is absent while the node has no pod with an address. */
   pod: z.object({ uid: z.string().max(64), ip: z.union([z.ipv4(), z.ipv6()]) }).optional(),
-  /** The node that the caller means. The observer of another one then reads nothing. */
+  /** The node that the caller means. If the call reaches the observer of another node, that observer reads nothing. */
   node: z.string().max(63).optional(),
 })
 export type ObserverAim = z.infer<typeof observerAimSchema>
 
 export const observerReportSchema = z.object({
-  /** The digest that came with its configuration; absent before the first. */
+  /** The digest of the observer's configuration. It is absent until the first configuration has arrived. */
   revision: z.string().max(64).optional(),
-  /** What the node in the present pod has said of itself. */
+  /** The identity that the node in the current pod has reported. */
   identity: identitySchema.optional(),
   /** Why that node cannot be read, with the fix. */
   problem: z.object({ what: z.string(), fix: z.string() }).optional(),

@@ -1,10 +1,14 @@
-// `pod`: where Kubernetes puts the pods of nodes and runners, and what it calls them (docs/guides/kubernetes/platform.md). On one machine and in the
-// simulator there are no pods, and these settings are ignored.
+// `pod`: where Kubernetes puts the pods of nodes and runners, and what it calls them
+// (docs/guides/kubernetes/platform.md). On one machine and in the simulator there are no pods, and these settings are
+// ignored.
 import { z } from 'zod'
 import { annotationsSchema, labelsSchema, subdomainName } from '../parsing/metadata.ts'
 import { podContents } from './pod-contents.ts'
 
-/** An object of Kubernetes, whose whole schema would double the size of our definitions. The API server checks it in the pod. */
+/**
+ * Any object of Kubernetes. Its whole schema would double the size of our definitions, so the API server checks it only
+ * in the pod.
+ */
 export const kubernetesObject = z.record(z.string(), z.unknown())
 
 const toleration = z.strictObject({
@@ -21,7 +25,10 @@ const toleration = z.strictObject({
     .describe('With `NoExecute`: how long the pod stays on a tainted machine. Default: for ever.'),
 })
 
-/** The options of a runner's pod. Only the chart may name its service account, because the operator gives that account rights. */
+/**
+ * The options of a runner's pod. Only the chart may name its service account, because the operator gives that account
+ * rights.
+ */
 export const runnerPodSchema = z.strictObject({
   labels: labelsSchema
     .optional()
@@ -41,7 +48,7 @@ export const runnerPodSchema = z.strictObject({
     .max(8)
     .optional()
     .describe(
-      "As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible.",
+      "As in a pod. A constraint without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible.",
     ),
   priorityClassName: subdomainName('testnets')
     .optional()
@@ -59,7 +66,10 @@ export const accountPodSchema = runnerPodSchema.extend({
 export const podSchema = accountPodSchema.extend(podContents)
 export type PodOptions = z.infer<typeof podSchema>
 
-/** Returns the options of all layers. Labels and annotations add up; every other field is that of the last layer that has it. */
+/**
+ * Returns the options of all layers. Labels and annotations add up; every other field is that of the last layer that
+ * has it.
+ */
 export function mergePodOptions(...layers: readonly (PodOptions | undefined)[]): PodOptions {
   const given = layers.flatMap(layer => Object.entries(layer ?? {}).filter(([, value]) => value !== undefined))
   const all = (field: 'labels' | 'annotations') => Object.assign({}, ...layers.map(layer => layer?.[field]))

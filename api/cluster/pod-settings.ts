@@ -1,9 +1,11 @@
-// Settings of the pods of a group: image, CPU, memory and storage. Of these, only the image and the limits apply to nodes on
-// one machine (local/start/limits.ts).
+// Settings of the pods of a group: image, CPU, memory and storage. Of these, only the image and the limits apply to
+// nodes on one machine (local/start/limits.ts).
 import { z } from 'zod'
 import { canonicalCpu, canonicalMemory, cpu, memory, memoryBytes, milliCores } from '../values/quantity.ts'
 
-/** `[host[:port]/]path[:tag][@digest]`, as the distribution specification has it (github.com/distribution/reference). */
+/**
+ * `[host[:port]/]path[:tag][@digest]`, as the distribution specification has it (github.com/distribution/reference).
+ */
 const imagePattern =
   /^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$/
 export const image = z
@@ -31,7 +33,9 @@ const resources = z
     "CPU and memory of each node. Default: on Kubernetes the values of the operator's chart, and otherwise no limits.",
   )
 
-/** `Delete`, because an unused volume costs money and a node that comes back can fetch the chain again. */
+/**
+ * `whenScaled` is `Delete`, because an unused volume costs money, and a node that comes back can fetch the chain again.
+ */
 const builtInStorage: Storage = { size: '1Gi', className: undefined, whenScaled: 'Delete' }
 
 const storage = z
@@ -77,12 +81,12 @@ export interface Resources {
 
 export interface Storage {
   readonly size: string
-  /** The cluster's default when undefined. */
+  /** If this is undefined, the cluster's default class applies. */
   readonly className: string | undefined
   readonly whenScaled: 'Retain' | 'Delete'
 }
 
-/** Processor time and memory of all layers together; later ones win field by field. */
+/** Returns the CPU time and memory of all layers together. Later layers win, field by field. */
 export function mergeResources(...layers: readonly PodSettingsLayer[]): Resources {
   const last = (of: 'requests' | 'limits', field: 'cpu' | 'memory') =>
     layers.findLast(({ resources }) => resources?.[of]?.[field] !== undefined)?.resources?.[of]?.[field]
@@ -97,7 +101,7 @@ export function mergeResources(...layers: readonly PodSettingsLayer[]): Resource
   return { requests: amountsOf('requests'), limits: amountsOf('limits') }
 }
 
-/** The volume that the layers describe together; undefined when none does. */
+/** Returns the volume that the layers describe together, or undefined if no layer has `storage`. */
 export function mergeStorage(...layers: readonly PodSettingsLayer[]): Storage | undefined {
   const wanted = layers.flatMap(({ storage }) => storage ?? [])
   if (wanted.length === 0) return undefined
@@ -110,8 +114,8 @@ export function mergeStorage(...layers: readonly PodSettingsLayer[]): Storage | 
 }
 
 /**
- * `wanted`, completed from `defaults`. When only a request or only a limit is wanted, the default of the other is adjusted so
- * that the request never exceeds the limit, which an API server refuses.
+ * Returns `wanted`, completed from `defaults`. If only a request or only a limit is wanted, the default of the other is
+ * adjusted. The request then never exceeds the limit, which an API server would refuse.
  */
 export function completeResources(wanted: Resources, defaults: Resources): Resources {
   const cpu = completeAmount(wanted, defaults, 'cpu', milliCores)

@@ -1,4 +1,4 @@
-// The interface of the supervisor in a pod (runtime/supervisor/pod-supervisor.ts):
+// The interface of the node supervisor in a pod (runtime/supervisor/pod-supervisor.ts):
 //
 //   GET /healthz        the liveness probe. It does not depend on the node, so the kubelet never ends a fault
 //   GET /v1/trouble     why the node is not ready; {} when no reason is known
@@ -8,12 +8,12 @@ import { lostDataSchema } from '../control/host-faults.ts'
 import type { ActionOptions } from '../control/node-action.ts'
 import { exitSchema } from '../observing/node-exit.ts'
 
-/** It is among the ports that no client may use. */
+/** The node supervisor listens at this port, which is among those that no client may use. */
 export const SUPERVISOR_PORT = 17_409
-/** The supervisor's termination message when it has got SIGTERM. */
+/** The node supervisor writes this termination message when it has received SIGTERM. */
 export const SUPERVISOR_STOPPING = 'the container is being stopped'
 export const POD_CALLS = { path: '/v1/calls', protocol: 'trellis-calls', maxChars: 256 * 1_024 }
-/** The supervisor keeps so many ends. */
+/** The node supervisor remembers this many exits of processes. */
 export const MAX_POD_EXITS = 64
 
 /** A time in which a starting node waited for the DNS records of these nodes. `to` is null while it waits. */
@@ -25,12 +25,12 @@ export const addressWaitSchema = z.object({
 export type AddressWait = z.infer<typeof addressWaitSchema>
 
 export const supervisorReportSchema = z.object({
-  /** When the supervisor started, which distinguishes the containers of a pod. */
+  /** When the node supervisor started. This time distinguishes the successive containers of a pod. */
   startedAt: z.number(),
   state: z.string().max(16),
   pid: z.int().nullable(),
   exits: z.array(exitSchema).max(MAX_POD_EXITS),
-  /** The last one. */
+  /** The node's most recent wait for DNS records. */
   addressWait: addressWaitSchema.optional(),
 })
 export type SupervisorReport = z.infer<typeof supervisorReportSchema>
@@ -57,9 +57,12 @@ export const TROUBLE_PATH = '/v1/trouble'
 export const podTroubleSchema = z.object({ kind: z.enum(['crashing', 'unable', 'waiting']), reason: z.string() })
 export type PodTrouble = z.infer<typeof podTroubleSchema>
 
-/** What a supervisor knows about a command that is its container's own. */
+/** What a node supervisor knows about a client that runs with the container's own command. */
 export const entrypointSchema = z.strictObject({
-  /** It has a restart policy, so it may exit again and again while its testnet starts. With `allowsExits`, it may always do so. */
+  /**
+   * The container has a restart policy, so it may exit repeatedly while its testnet starts. With `allowsExits`, it may
+   * do so at any time.
+   */
   restarts: z.boolean(),
   allowsExits: z.boolean().optional(),
   mayFinish: z.boolean().optional(),

@@ -16,16 +16,21 @@ import type { TestnetStatus } from './status.ts'
 export interface TestnetView {
   readonly namespace: string
   readonly name: string
-  /** Milliseconds since the epoch. */
+  /** When the Testnet was created, in milliseconds since the epoch. */
   readonly createdAt: number
   readonly status: TestnetStatus
-  /** When the operator last queried the nodes; null before the first round. */
+  /** When the operator last queried the nodes. The field is null before the first round. */
   readonly observedAt: number | null
 }
 
 /**
- * not-joined: its group joins later, `reason` says when. starting: the pod is not ready. waiting: it crashed and will be
- * restarted. unable: its client runs and answers, but does not work. failed: it cannot run. silent: it runs and does not answer.
+ * The state of a node as the operator sees it:
+ * - `not-joined`: its group joins later, and `reason` says when.
+ * - `starting`: its pod is not ready.
+ * - `waiting`: it crashed and will be restarted.
+ * - `unable`: its client runs and answers, but does not work.
+ * - `failed`: it cannot run.
+ * - `silent`: it runs and does not answer.
  */
 export type NodeViewState =
   | 'not-joined'
@@ -48,14 +53,14 @@ export interface NodeView extends Pick<NodeStatus, 'closedPorts' | 'parameters' 
   readonly validators?: NonNullable<NodeStatus['validators']>
   readonly height: number | null
   readonly head: string | null
-  /** The age of its head when it answered, by its own clock; absent before its first block. */
+  /** The age of the node's head when it answered, by its own clock. It is absent before the first block. */
   readonly headAgeMs?: number
-  /** How far its clocks have jumped ahead; absent if they never have. */
+  /** How far its clocks have jumped ahead. The field is absent if they never have. */
   readonly aheadMs?: number
   readonly finalized: number | null
   readonly inbound: number | null
   readonly outbound: number | null
-  /** Present for a node that reports to be behind NAT. */
+  /** This field is present for a node that reports to be behind NAT. */
   readonly reachable?: false
   readonly pool: number | null
   readonly reorgs: number | null
@@ -63,11 +68,11 @@ export interface NodeView extends Pick<NodeStatus, 'closedPorts' | 'parameters' 
   /** Mesh peers by topic. */
   readonly meshes: Readonly<Record<string, number>> | null
   readonly sync: NodeStatus['sync'] | null
-  /** Milliseconds since the epoch, the node's clock. */
+  /** When the node started by its own clock, in milliseconds since the epoch. */
   readonly startedAt: number | null
   readonly restarts: number
   readonly peerId: string
-  /** URL of its HTTP API; empty before it has an address. */
+  /** URL of its HTTP API. The field is empty before it has an address. */
   readonly url: string
   readonly pod: string
   readonly machine: string

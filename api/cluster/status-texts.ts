@@ -1,4 +1,5 @@
-// The parts of an experiment's status that are stored as text, because `kubectl describe` prints a line for every field (ADR 29).
+// The parts of an experiment's status that are stored as text, because `kubectl describe` prints a line for every field
+// (ADR 29).
 import { plural } from '../../foundation/text/format.ts'
 import { type TrafficSeries, trafficSchema, type Waits } from '../results/traffic.ts'
 import type { ExperimentStatus } from './status.ts'
@@ -14,7 +15,9 @@ export interface TimetableEntry {
 
 const TIMETABLE_LINE = /^(\S+): (\S+)(?: on ([\d,]+) nodes?)?, from (\d+(?:\.\d+)?s) until (\d+(?:\.\d+)?s)$/
 
-/** Returns the words that follow a fault, such as " on 2 nodes". A fault between testnets has no targets, and gets none. */
+/**
+ * Returns the words that follow a fault, such as " on 2 nodes". A fault between testnets has no targets, and gets none.
+ */
 export const formatTargetCount = (targets: number): string => (targets > 0 ? ` on ${plural(targets, 'node')}` : '')
 
 /** Returns a line of `plan.timetable`. */
@@ -36,7 +39,7 @@ export function formatTraffic({ intervalMs, intervals }: TrafficSeries): string 
   return [`${intervalMs}ms`, ...words].join(' ')
 }
 
-/** Returns the series of a status; undefined if it has none that can be read. */
+/** Returns the series of a status. Returns undefined if it has none that can be read. */
 export function readTraffic({ traffic }: ExperimentStatus): TrafficSeries | undefined {
   if (typeof traffic !== 'string') return undefined
   const [length = '', ...words] = traffic.split(' ')

@@ -1,4 +1,5 @@
-// The status of Testnets and ChaosExperiments. Aggregates only, except for selected pods: a Testnet's status is below 32 KiB at 5,000 nodes.
+// The status of Testnets and ChaosExperiments. It has only aggregates, except for selected pods, so that the status of
+// a Testnet with 5,000 nodes stays below 32 KiB.
 
 import { z } from 'zod'
 import { attackFiguresSchema } from '../control/attack.ts'
@@ -11,9 +12,9 @@ import { MAX_GROUPS, MAX_NODES } from '../testnet/testnet.ts'
 import { conditionsSchema, MAX_CONDITION_MESSAGE_CHARS } from './conditions.ts'
 import { MAX_POD_MEMBERS, podMemberSchema } from './pod-members.ts'
 
-/** Head groups listed, the largest first; `headCount` counts all. */
+/** The status lists this many groups of nodes with the same head, the largest first. `headCount` counts all groups. */
 export const MAX_LISTED_HEADS = 16
-/** An experiment may have so many faults, and its status lists each. */
+/** An experiment may have this many faults, and its status lists each. */
 export const MAX_FAULTS = 64
 /** Trellis may add an upgrade before the faults of a file, and one after each of them. */
 const MAX_PLANNED_FAULTS = 2 * MAX_FAULTS + 1
@@ -81,7 +82,7 @@ export const testnetStatusSchema = z
       })
       .optional()
       .describe(
-        'Block heights of the nodes that answer. While nothing else changes, they are updated every 5s, and up to every 30s if the operator serves more than ten testnets.',
+        'Block heights of the nodes that answer. While nothing else changes, they are updated every 5s. If the operator serves more than ten testnets, the interval grows to at most 30s.',
       ),
     finalizedHeight: height.optional().describe('Highest block that any node has finalized.'),
     heads: z
@@ -145,10 +146,12 @@ export const MAX_VERDICT_REMARKS = 16
 const VERDICT_HEADINGS = 6
 
 /**
- * The operator and the runner write different fields. The operator: conditions, plan, waitingSince, runs. The runner: faults,
- * traffic, routes, healTime, deepestReorg, attack, fidelity, record, evidence, startedAt, dueAt. Phase, reason, message,
- * endedAt, cause and verdict: the operator until the runner has started, then the runner, and the operator again if the
- * runner ended without a result.
+ * The operator and the runner write different fields of this status:
+ * - The operator writes conditions, plan, waitingSince and runs.
+ * - The runner writes faults, traffic, routes, healTime, deepestReorg, attack, fidelity, record, evidence, startedAt
+ * and dueAt.
+ * - They take turns with phase, reason, message, endedAt, cause and verdict. The operator writes these until the runner
+ * has started, and again if the runner ended without a result.
  */
 export const experimentStatusSchema = z
   .strictObject({
@@ -192,11 +195,11 @@ export const experimentStatusSchema = z
             'The testnet when the run began. The operator holds back changes to it until the run is over, and then removes this field.',
           ),
         others: z
-          .array(plannedTestnet.extend({ name: z.string().max(63).describe('Its name.') }))
+          .array(plannedTestnet.extend({ name: z.string().max(63).describe('Name of the Testnet.') }))
           .max(MAX_TESTNETS)
           .optional()
           .describe(
-            'The same for the other Testnets of the run, which are linked with it by `uses`, `dependsOn` or `bridges`.',
+            'The other Testnets of the run, in the form of `testnet`. They are linked with it by `uses`, `dependsOn` or `bridges`.',
           ),
         timetable: z
           .array(z.string().max(256))
@@ -234,14 +237,15 @@ export const experimentStatusSchema = z
       .max(MAX_PLANNED_FAULTS)
       .optional()
       .describe(
-        'Progress of each fault. After the run, only those remain that did not begin and end on all their targets.',
+        'Progress of each fault. After the run, the list keeps only the faults that did not begin and end on all their targets.',
       ),
-    // An API server cannot update the status of an object that an earlier build has stored, unless its type is still allowed.
+    // An API server cannot update the status of an object that an earlier build has stored, unless its type is still
+    // allowed.
     traffic: z
       .union([z.string().max(8_192), z.record(z.string(), z.unknown())])
       .optional()
       .describe(
-        'The workload over the run, for dashboards: the length of an interval, and then a word for each one. A word has 1 during a fault, the numbers of sent, failed and included transactions, and the milliseconds to inclusion and to finality as `MEDIAN/P99`. A `+` marks a lower bound.',
+        'The workload over the run, for dashboards. The text has the length of an interval, and then a word for each interval. A word begins with 1 during a fault. Then come the numbers of sent, failed and included transactions, and the milliseconds to inclusion and to finality as `MEDIAN/P99`. A `+` marks a lower bound.',
       ),
     routes: z
       .array(routeProgressSchema)

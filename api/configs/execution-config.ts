@@ -1,4 +1,5 @@
-// The configuration of a node with an execution client: written by the supervisor or the operator, read by clients/ethereum/execution/main.ts.
+// The configuration of a node with an execution client: written by the testnet supervisor or the operator, read by
+// clients/ethereum/execution/main.ts.
 import { z } from 'zod'
 import { nodeConfigSchema } from './node-config.ts'
 import { sidecarConfigSchema } from './sidecar-config.ts'
@@ -6,7 +7,7 @@ import { sidecarConfigSchema } from './sidecar-config.ts'
 export const executionConfigSchema = nodeConfigSchema.extend({
   client: sidecarConfigSchema.shape.client,
   coverage: sidecarConfigSchema.shape.coverage,
-  /** Absolute; the client's data and configuration. */
+  /** The absolute path of the folder with the client's data and configuration. */
   clientDir: z.string(),
   /** The height of the client's last fork, where the calendar has its forks at heights. */
   lastForkHeight: z.int().min(1).optional(),

@@ -1,6 +1,9 @@
 // Trellis' own folder in a node's data. Small programs import this, so it loads no schemas.
 
-/** The folder in a node's data with the faults in force and the files of the tracer. No fault acts on it, and a wipe keeps it. */
+/**
+ * The folder in a node's data with the faults in force and the files of the tracer. No fault acts on it, and a wipe
+ * keeps it.
+ */
 export const HOST_FOLDER = '.trellis-host'
 /** The entries of that folder which stay true in a saved copy of a container's data. */
 export const PORTABLE_HOST_FILES = {

@@ -1,4 +1,5 @@
-// The configuration of one node process: written by the supervisor or the operator, read by runtime/config.ts.
+// The configuration of one built-in node. The testnet supervisor or the operator writes it, and runtime/config.ts reads
+// it.
 import { z } from 'zod'
 import { defencesSchema, MAX_ATTACKED_NODES, MAX_IDENTITIES } from '../control/attack.ts'
 import { linkSchema } from '../control/link.ts'
@@ -28,11 +29,11 @@ export const linkRowSchema = z.strictObject({
 })
 
 export const genesisSchema = z.strictObject({
-  /** The testnet's name: part of the genesis hash, so two testnets never mix. */
+  /** The testnet's name. It is part of the genesis hash, so two testnets never mix. */
   chainId: z.string().min(1).max(63),
-  /** Milliseconds since the epoch. */
+  /** The time of the genesis block, in milliseconds since the epoch. */
   time: milliseconds,
-  /** `dag`: blocks merge others besides their selected parent. Absent for a chain. */
+  /** With `dag`, blocks merge others besides their selected parent. The field is absent for a plain chain. */
   consensus: z.literal('dag').optional(),
   /** Blocks carry the payloads of an execution client, and no other transactions. */
   execution: z.literal(true).optional(),
@@ -50,20 +51,20 @@ export const genesisSchema = z.strictObject({
 })
 export type Genesis = z.infer<typeof genesisSchema>
 
-/** Nodes of a testnet at most. */
+/** The roster, which lists all nodes of a testnet, has at most this many entries. */
 export const MAX_ROSTER = 5_000
-/** Ordered pairs of regions at most. */
+/** The most ordered pairs of regions that can have a link of their own. */
 const MAX_REGION_LINKS = 4_096
 
 const roster = {
-  /** Every node of the testnet, this one included; empty when no link depends on it. */
+  /** Every node of the testnet, this one included. The field is empty when no link depends on it. */
   roster: z
     .array(
       z.strictObject({
         name: z.string().max(63),
         peerId: z.string().max(128),
         region: z.string().max(63),
-        /** Its IP address when it is known beforehand; otherwise the node is recognised by its peer id alone. */
+        /** The node's IP address, if it is known beforehand. Otherwise the node is recognised by its peer id alone. */
         host: z.string().max(253).optional(),
       }),
     )
@@ -74,7 +75,10 @@ const roster = {
     .array(z.strictObject({ from: z.string().max(63), to: z.string().max(63), link: linkSchema }))
     .max(MAX_REGION_LINKS)
     .default([]),
-  /** The peer id of each node by its name, for packed link rows (compact.ts). Only large testnets in pods have it. */
+  /**
+   * The peer id of each node by its name, for packed link rules (api/observing/compact.ts). Only large testnets in pods
+   * have this field.
+   */
   peerIds: z.record(z.string().max(63), z.string().max(128)).optional(),
 }
 /** The part of the configuration that a node reloads while it runs; other fields are ignored. */
@@ -147,7 +151,7 @@ export const nodeConfigSchema = z.strictObject({
   role: z.enum(roleNames),
   region: z.string(),
   dataDir: z.string(),
-  /** Without a chain the node starts from a snapshot; when absent it executes every block. */
+  /** With `snapshot`, a node without a chain starts from a snapshot. Otherwise it executes every block. */
   sync: z.literal('snapshot').optional(),
   logLevel: z.enum(logLevels).default('info'),
   genesis: genesisSchema,
@@ -160,9 +164,12 @@ export const nodeConfigSchema = z.strictObject({
     identities: z.array(hex32).max(MAX_IDENTITIES).optional(),
   }),
   listen: z.strictObject({ host: z.string(), p2p: port, websocket: port.optional(), http: port, admin: port }),
-  /** Address others reach this node at; the listen host when absent. */
+  /** The address at which others reach this node. It defaults to `listen.host`. */
   announce: z.string().optional(),
-  /** `inside`: the node is behind NAT. `outside`: only others are. Absent in a testnet without NAT, and on light nodes. */
+  /**
+   * `inside` means that this node is behind NAT, and `outside` that only others are. The field is absent in a testnet
+   * without NAT, and on light nodes.
+   */
   nat: z.enum(['inside', 'outside']).optional(),
   /** Bearer token of the administration port; without it the port must be on loopback. */
   adminToken: z.string().min(16).optional(),
@@ -172,10 +179,10 @@ export const nodeConfigSchema = z.strictObject({
   attacker: z
     .strictObject({ roster: z.array(peers.element.extend({ validator: hex32.optional() })).max(MAX_ATTACKED_NODES) })
     .optional(),
-  /** Defines the permanent links; rows from the administration port are composed with them. */
+  /** The roster defines the permanent links. The link rules from the administration port are composed with them. */
   ...roster,
   load: loadSchema.optional(),
-  /** Thousandths of a core to which the node limits itself. Absent in a pod, where the cluster does that. */
+  /** Thousandths of a core to which the node limits itself. It is absent in a pod, where the cluster does that. */
   cpuLimit: z.int().positive().optional(),
   /** The tracer watches the writes from the first start on, for a later power loss. */
   watchWrites: z.boolean().optional(),

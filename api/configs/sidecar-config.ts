@@ -1,5 +1,5 @@
-// The configuration of the sidecar of one node whose program is a client of another project: written by the supervisor or the operator, read by
-// clients/sidecar/main.ts.
+// The configuration of the sidecar of one node whose program is a client of another project. The testnet supervisor or
+// the operator writes it, and clients/sidecar/main.ts reads it.
 
 import { z } from 'zod'
 import { apiSpecs, namesIn } from '../../clients/families/specs.ts'
@@ -21,7 +21,7 @@ const port = z.int().min(1).max(65_535)
 const name = z.string().min(1).max(63)
 /** The contents of files, by their path below `dataDir`. */
 const files = z.record(z.string(), z.string())
-/** Program first, with absolute paths. */
+/** A command has the program first, and its paths are absolute. */
 const command = z.array(z.string()).min(1)
 const env = z.record(z.string(), z.string())
 /** A node whose keys Trellis has not made is known by an address or by its name. */
@@ -31,7 +31,10 @@ const genesis = genesisSchema.extend({
 })
 const paths = z.array(z.string().regex(/^\/.+$/)).max(32)
 
-/** In a PID namespace, this variable of a sidecar has the pid under which the machine and the supervisor know the node. */
+/**
+ * In a PID namespace, this variable of a sidecar has the pid under which the machine and the testnet supervisor know
+ * the node.
+ */
 export const NODE_PID_VARIABLE = 'TRELLIS_NODE_PID'
 
 const roster = {
@@ -47,7 +50,7 @@ const roster = {
         /** The port of its client's RPC, where a state sync may need it. */
         api: port.optional(),
         validator: publicKey.optional(),
-        /** Where sidecars make the blocks: the peers that it has from the start of the testnet. */
+        /** If sidecars make the blocks, this is the number of peers that the node has from the start of the testnet. */
         firstPeers: z.int().min(0).optional(),
       }),
     )
@@ -58,7 +61,7 @@ export const sidecarRosterSchema = z.object({ ...roster, peerId: z.string().opti
 export type SidecarRoster = z.infer<typeof sidecarRosterSchema>
 
 const setupStepsSchema = z.strictObject({
-  /** One of clients/families/recipes.ts, which runs first. */
+  /** A recipe from clients/families/recipes.ts, which runs before the commands. */
   recipe: z.strictObject({ name, program: z.string(), input: z.unknown(), file: z.string().optional() }).optional(),
   commands: z.array(command),
   /** The texts of the files that the commands name, by placeholder. */
@@ -76,20 +79,23 @@ const clientSchema = z.strictObject({
   pathPrefix: z.string().optional(),
   isReadOnly: z.boolean().optional(),
   isSelected: z.literal(true).optional(),
-  /** Further processes, which start before it. `listens` is among `ports`. */
+  /** Further processes, which start before the client. `listens` is the name of one of `ports`. */
   processes: z.array(
     z.strictObject({ name, command, env: env.optional(), listens: name.optional(), connects: name.optional() }),
   ),
   env,
-  /** Written at every start. */
+  /** The sidecar writes these files at every start. */
   files,
-  /** Written when missing. */
+  /** The sidecar writes these files only if they are missing. */
   initial: files,
-  /** What a wipe keeps, below `dataDir`. */
+  /** A wipe keeps these paths below `dataDir`. */
   keep: z.array(z.string()),
-  /** Run before the first start, and again after a wipe. */
+  /** These commands run before the first start, and again after a wipe. */
   prepare: z.array(command).default([]),
-  /** Where the testnet has a setup: the node that runs it, on that node its steps, and `client.files` for the files that it makes. */
+  /**
+   * This is present if the testnet has a setup. `node` runs the setup, and only that node gets the `steps`. `changes`
+   * has the entries of `client.files` for the files that the setup makes.
+   */
   setup: z
     .strictObject({
       node: name,
@@ -97,7 +103,10 @@ const clientSchema = z.strictObject({
       changes: z.record(z.string(), z.union([z.string(), z.record(z.string(), z.unknown())])),
     })
     .optional(),
-  /** Without data it starts from a snapshot, once the chain has this height. `isLate`: it joins the running testnet. */
+  /**
+   * A client without data starts from a snapshot, once the chain has reached `firstHeight`. With `isLate`, it joins a
+   * testnet that already runs.
+   */
   stateSync: z.strictObject({ firstHeight: z.int().positive(), isLate: z.boolean() }).optional(),
   /** The time limit for the client's first answer. */
   startTimeoutMs: z.number().positive(),
@@ -106,48 +115,51 @@ const clientSchema = z.strictObject({
   stopSignal: z.enum(stopSignals).optional(),
   cleanExitCodes: z.array(z.int()).optional(),
   alarms: alarmSettings.optional(),
-  /** The time limit for each command of the setup and of `prepare`; absent unless the file sets it. */
+  /** The time limit for each command of the setup and of `prepare`. The field is absent unless the file sets it. */
   commandTimeoutMs: z.number().positive().optional(),
-  /** Prints the state of the client, where the sidecar does not know its API. */
+  /** This command prints the state of the client, if the sidecar does not know its API. */
   status: command.optional(),
-  /** The same, for each height on its standard input. */
+  /** This command keeps running, and prints the state for each height on its standard input. */
   watch: command.optional(),
-  /** Prints the newest block in the data of the stopped client. */
+  /** This command prints the newest block in the data of the stopped client. */
   stored: command.optional(),
-  /** The API that it serves. Two presets have a reader of their own. */
+  /** The API that the client serves. Two presets have a reader of their own. */
   speaks: apiSettings.extend({ standard: z.enum(namesIn(apiSpecs)).optional() }).optional(),
   /** The accounts of `exec.accounts`, where they pay for transactions. */
   accounts: z.array(z.strictObject({ address: z.string(), privateKey: z.string() })).optional(),
-  /** What the setup calls each node. The sidecar adds it. */
+  /** The ids that the setup has given each node. The sidecar adds this field. */
   identities: nodeIdentitiesSchema.optional(),
-  /** What its chain promises. */
+  /** The finality that the chain promises. */
   finality: promiseFields.finality.optional(),
-  /** Present when the times of its blocks are not those of their production. */
+  /** This field is present when the timestamp of a block is not the time of its production. */
   blockTimes: z.literal('other').optional(),
-  /** Present when the file names no block interval, so that of the genesis is just the default. */
+  /**
+   * This field is present when the file names no block interval, so that the interval in the genesis is only the
+   * default.
+   */
   isIntervalMeasured: z.literal(true).optional(),
-  /** Sends a transaction. */
+  /** The command or request that sends a transaction. */
   submit: z.union([command, submitRequest]).optional(),
   lookup: lookupRequest.optional(),
   read: readRequest.optional(),
-  /** Makes a block. */
+  /** The command or request that makes a block. */
   produce: z.union([command, produceRequest]).optional(),
-  /** Changes the validator set. */
+  /** The commands or requests that change the validator set. */
   validators: changeSettings.optional(),
-  /** Where it listens. */
+  /** The host and the two main ports at which the client listens. */
   host: z.string(),
   p2p: port,
   api: port,
-  /** All its ports by name, also those two. */
+  /** All ports of the client by name, including `p2p` and `api`. */
   ports: z.record(z.string(), port),
-  /** The names of those that are UDP, and of those that applications use. */
+  /** `udp` names the UDP ports, and `endpointPorts` names the ports that applications use. */
   udp: z.array(z.string()).default([]),
   endpointPorts: z.array(z.string()).default([]),
-  /** Where it serves its own metrics. */
+  /** The URL at which the client serves its own metrics. */
   metricsUrl: z.string().optional(),
   /** The ports that only some programs have, each with the parameter that such a program reports. */
   portConditions: z.record(z.string(), z.string()).optional(),
-  /** In a pod, callers of these ports cannot use the closed methods. `tls`: files below `dataDir`. */
+  /** In a pod, callers of these ports cannot use the closed methods. The files in `tls` are below `dataDir`. */
   filter: z
     .strictObject({
       ports: z.array(z.string()),
@@ -155,15 +167,16 @@ const clientSchema = z.strictObject({
       tls: z.strictObject({ certificate: z.string(), key: z.string() }).optional(),
     })
     .optional(),
-  /** `index`: its position among the nodes that send. */
+  /** `index` is the position of this node among the nodes that send the load. */
   load: loadSchema.extend({ index: z.int().min(0) }).optional(),
   /** The password of btcd's API. */
   password: z.string().optional(),
   /** Whether it connects to its peers without relays, in a network namespace of its own. */
   direct: z.boolean().optional(),
   /**
-   * Present when it connects directly in a pod, where its texts have stand-ins for addresses (pod-address.ts). It cannot start
-   * without the `seeds`, and does not wait for the `late` peers. The sidecar adds the `addresses` that it has found.
+   * This is present when the client connects directly in a pod. Its texts then have stand-ins for addresses
+   * (api/cluster/pod-address.ts). The client cannot start without the `seeds`, and does not wait for the `late` peers.
+   * The sidecar adds the `addresses` that it has found.
    */
   inPod: z.strictObject({ seeds: z.array(name), late: z.array(name), addresses: env.optional() }).optional(),
   /** The peers that the client dials, each at a relay of the sidecar. The other peers dial it. */
@@ -172,9 +185,15 @@ const clientSchema = z.strictObject({
 export type ClientConfig = z.infer<typeof clientSchema>
 
 const serviceConfigSchema = z.strictObject({
-  /** The nodes that it uses. `statusUrl`: where the sidecar reaches their public port. `endpoints`: the URLs for the service. */
+  /**
+   * The nodes that the service uses. The sidecar reaches a node's public port at `statusUrl`, and gives the service the
+   * URLs in `endpoints`.
+   */
   uses: z.array(z.strictObject({ name, peerId: z.string(), statusUrl: z.string(), endpoints: env })),
-  /** Without a namespace of its own, each port in those URLs is a relay of the sidecar to a port of a node. */
+  /**
+   * If the service has no network namespace of its own, each port in those URLs is a relay from the sidecar to a port
+   * of a node.
+   */
   relays: z.array(z.strictObject({ port, node: name, to: z.strictObject({ host: z.string(), port }) })),
   /** What `trellis env` knows without a node. The preset `client` derives the accounts, where they are not listed. */
   chain: z.strictObject({
@@ -196,11 +215,11 @@ export const sidecarConfigSchema = z.strictObject({
   region: z.string(),
   peerId: z.string().max(128),
   logLevel: z.enum(logLevels).default('info'),
-  /** What the testnet began with. */
+  /** The genesis with which the testnet began. */
   genesis,
-  /** Identifies the client's chain, 64 hex digits. */
+  /** These 64 hex digits identify the client's chain. */
   genesisHash: z.string().length(64),
-  /** Absolute; the client's data and configuration. */
+  /** The absolute path of the folder with the client's data and configuration. */
   dataDir: z.string(),
   /** In a container: further folders and files with its data. A wipe restores what they had before the first start. */
   dataPaths: paths.optional(),
@@ -209,20 +228,28 @@ export const sidecarConfigSchema = z.strictObject({
   listen: z.strictObject({ host: z.string(), p2p: port, http: port, admin: port }),
   /** The host at which other nodes reach it, when it differs from `listen.host`. */
   announce: z.string().optional(),
-  /** When given, it kills, pauses and restarts itself and its client on request. Otherwise its supervisor does that. */
+  /**
+   * With a token, the sidecar kills, pauses and restarts itself and its client on request. Otherwise its supervisor
+   * does that.
+   */
   adminToken: z.string().optional(),
   client: clientSchema,
-  /** Present when the client is a service, and no node of the chain. */
+  /** This field is present when the client is a service, and no node of the chain. */
   service: serviceConfigSchema.optional(),
-  /** Present in a pod whose program uses other testnets. */
+  /** This field is present in a pod whose program uses other testnets. */
   testnetRelays: z.array(testnetRelaySchema).optional(),
-  /** Thousandths of a core to which it limits the client. Absent in a pod, where the cluster does that. */
+  /**
+   * The sidecar limits the client to this many thousandths of a core. The field is absent in a pod, where the cluster
+   * sets the limit.
+   */
   cpuLimit: z.int().positive().optional(),
   /** The tracer watches the writes from the first start on, for a later power loss. */
   watchWrites: z.boolean().optional(),
-  /** Present when the client has coverage: the packages that count besides its own. */
+  /** This field is present when the client has coverage. It lists the packages that count besides the client's own. */
   coverage: z.object({ packages: z.array(z.string()) }).optional(),
-  /** The validator whose blocks the sidecar makes, and the mean time between them, which is random unless `isRegular`. */
+  /**
+   * The validator whose blocks the sidecar makes, and the mean time between them, which is random unless `isRegular`.
+   */
   makes: z.strictObject({ producer: publicKey, everyMs: z.number().positive(), isRegular: z.boolean() }).optional(),
   ...roster,
 })

@@ -18,12 +18,15 @@ export const tacticSchema = z.enum(Object.keys(strategyOfTactic) as Tactic[])
 
 /** The most identities in one process. Each has a chain and a store of its own. */
 export const MAX_IDENTITIES = 32
-/** Nodes of a testnet with attackers: the configuration of an attacker lists them. */
+/** A testnet with attackers has at most this many nodes, because the configuration of an attacker lists them. */
 export const MAX_ATTACKED_NODES = 1_000
 /** Requests per second from one identity to one victim. */
 export const floodRate = z.int().min(1).max(1_000)
 
-/** Attackers belong to a testnet, but are not judged as members of its network. */
+/**
+ * Returns whether a node or group is no attacker. Attackers belong to a testnet, but are not judged as members of its
+ * network.
+ */
 export const isHonest = ({ role }: { readonly role?: string }): boolean => role !== 'attacker'
 
 const defence = (meaning: string) => z.boolean().optional().describe(`${meaning} Default: \`true\`.`)
@@ -56,7 +59,7 @@ export const defencesSchema = z
       'A node limits the entries of its address book for each host, for each peer that reported them and for each range of IP addresses, so that an attacker cannot fill it.',
     ),
     testBeforeEvict: defence(
-      'Before a node drops a once working address from its full address book, it dials it, and keeps it if it answers.',
+      'Before a node drops an address that once worked from its full address book, it dials the address, and keeps it if a peer answers.',
     ),
     anchors: defence('After a restart a node first dials the outbound peers that last delivered blocks.'),
     stableAnswers: defence(
@@ -85,7 +88,7 @@ export const attackOrderSchema = z.strictObject({
   /** Names in the attacker's roster. An order cannot name an address. */
   victims: z.array(z.string().max(63)).min(1).max(MAX_ATTACKED_NODES),
   requestsPerSecond: floodRate,
-  /** Milliseconds since the epoch. */
+  /** When the attack ends, in milliseconds since the epoch. */
   endsAt: z.int().positive(),
 })
 export type AttackOrder = z.infer<typeof attackOrderSchema>
@@ -106,7 +109,7 @@ export type AttackTally = z.infer<typeof attackTallySchema>
 
 /** Answer to DELETE /v1/attacks/:id. */
 export const attackReportSchema = z.object({
-  /** When this process began and ended the attack, milliseconds since the epoch. */
+  /** When this process began and ended the attack, in milliseconds since the epoch. */
   from: count,
   to: count,
   identities: z.array(attackTallySchema).max(MAX_IDENTITIES),

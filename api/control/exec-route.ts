@@ -1,9 +1,12 @@
-// An `Exec` over HTTP. The request is an order, and the answer has one line of JSON for each report. The command is killed when the
-// connection closes. runtime/http/exec-route.ts serves it, and chaos/target/remote-exec.ts calls it.
+// The protocol that runs a command (an `Exec`) over HTTP. The request is an order, and the answer has one line of JSON
+// for each report. The command is killed when the connection closes. runtime/http/exec-route.ts is the server, and
+// chaos/target/remote-exec.ts is the client.
 import { z } from 'zod'
 
 export const EXEC_ROUTE = '/v1/exec'
-/** The server sends an empty report so often, by which the caller tells a silent command from a lost machine. */
+/**
+ * The server sends an empty report at this interval, so that the caller can tell a silent command from a lost machine.
+ */
 export const EXEC_HEARTBEAT_MS = 2_000
 /** The limit of an order, of a report and of each kept output. */
 export const MAX_EXEC_CHARS = 16 * 1_024 ** 2

@@ -1,5 +1,6 @@
-// How the sidecar in a pod controls the kernel's gate, which keeps the packets of peers from a starting client (runtime/network/nftables/gate.ts).
-// It sends datagrams to loopback, so it needs no privileges. The gate drops them, and the error shows the sidecar that it exists.
+// How the sidecar in a pod controls the kernel's gate, which keeps the packets of peers from a starting client
+// (runtime/network/nftables/gate.ts). It sends datagrams to loopback, so it needs no privileges. The gate drops them,
+// and the error shows the sidecar that it exists.
 
 export const GATE = {
   host: '127.0.0.1',

@@ -7,7 +7,7 @@ export const planName = z
   .regex(/^[A-Za-z0-9][-A-Za-z0-9_.+]*$/, 'expected letters, digits, dots and dashes')
   .meta({ examples: ['v2'] })
 
-/** The words are not `yes` and `no`, which the YAML of kubectl turns into booleans. */
+/** The votes are not called `yes` and `no`, because the YAML parser of kubectl turns those into booleans. */
 export const proposalVote = z.enum(['approve', 'reject'])
 export type ProposalVote = z.infer<typeof proposalVote>
 
@@ -15,9 +15,9 @@ const validator = z.string().regex(/^[a-z0-9][-a-z0-9]{0,252}$/)
 
 export const upgradeRequestSchema = z.object({
   plan: planName,
-  /** The validator whose operator submits it and pays the deposit. */
+  /** The validator whose operator submits the proposal and pays the deposit. */
   proposer: validator,
-  /** Without it, the sidecar chooses a height that the chain reaches soon after the vote. */
+  /** The height of the upgrade. Without it, the sidecar chooses a height that the chain reaches soon after the vote. */
   height: z.int().min(1).optional(),
   blockIntervalMs: z.number().positive(),
   /** The time that the vote may take. */
@@ -25,7 +25,10 @@ export const upgradeRequestSchema = z.object({
 })
 export type UpgradeRequest = z.infer<typeof upgradeRequestSchema>
 
-/** `transaction`: the id of the one that submits the proposal. `mark`: a word that only this proposal contains. */
+/**
+ * `transaction` is the id of the transaction that submits the proposal. `mark` is a word that only this proposal
+ * contains.
+ */
 export const sentProposalSchema = z.object({
   height: z.int().min(1),
   transaction: z.string().regex(/^[0-9a-f]{64}$/i),
@@ -33,7 +36,7 @@ export const sentProposalSchema = z.object({
 })
 export type SentProposal = z.infer<typeof sentProposalSchema>
 
-/** Begins the message of a refusal that may end with the node's next block. */
+/** The message of a refusal begins with this text if the node may accept the request after its next block. */
 export const REFUSED_FOR_NOW = 'it is refused for now'
 
 export const proposalStateSchema = z.discriminatedUnion('state', [

@@ -1,4 +1,5 @@
-// Faults of a node's machine: those of its clock, CPU and disk, which the node holds under a lease, and what a kill does to its data.
+// The faults of a node's machine. Faults of the clock, the CPU and the disk have a lease, so they end unless the runner
+// renews them. The file also describes what a power loss or damage does to the data of a killed node.
 import { z } from 'zod'
 import type { Lacks } from '../abilities.ts'
 import { countedCallsSchema, failpointFields } from '../experiment/failpoints.ts'
@@ -12,7 +13,7 @@ export const MAX_UNSYNCED_FILES = 32
 
 const lease = {
   id: z.string().min(1).max(253),
-  /** Milliseconds since the epoch, by the true clock. */
+  /** When the lease ends, in milliseconds since the epoch by the true clock. */
   endsAt: z.int().positive(),
 }
 
@@ -21,7 +22,7 @@ export const hostFaultSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     ...lease,
     kind: z.literal('clock'),
-    /** Ahead; behind when negative. */
+    /** A positive offset sets the clock ahead, and a negative one sets it back. */
     offsetMs: z.number().min(-MAX_SKEW_MS).max(MAX_SKEW_MS),
   }),
   z.strictObject({ ...lease, kind: z.literal('cpu'), milliCores: z.int().positive() }),
@@ -30,23 +31,31 @@ export const hostFaultSchema = z.discriminatedUnion('kind', [
     kind: z.literal('disk'),
     /** Writes fail with ENOSPC. */
     full: z.boolean(),
-    /** Added to each write and sync. */
+    /** This delay is added to each write and sync. */
     delayMs: z.number().min(0),
     /** Share of the writes and syncs that fail with EIO. */
     errors: z.number().min(0).max(1),
   }),
   /** The node produces blocks only at these heights. A `reorg` sets it. */
   z.strictObject({ ...lease, kind: z.literal('production'), from: z.int().optional(), to: z.int().optional() }),
-  /** Acts on one process of the client. The kernel makes a `cut`, and the sidecar only expects that a process may end by it. */
+  /**
+   * This fault acts on one process of the client. The kernel makes a `cut`, so the sidecar only learns that a process
+   * may exit because of it.
+   */
   z.strictObject({
     ...lease,
     kind: z.literal('process'),
     name: z.string().min(1).max(63),
     does: z.enum(['kill', 'pause', 'restart', 'cut']),
   }),
-  /** Holds the client once, until its removal or for `holdMs`. The node reports that as an event. */
+  /**
+   * This fault holds the client once, until the fault is removed or for `holdMs`. The node reports the hold as an
+   * event.
+   */
   z.strictObject({ ...lease, kind: z.literal('failpoint'), ...failpointFields, holdMs: z.int().positive().optional() }),
-  /** Changes nothing. The machine notes which writes have no sync yet, so that a power loss can drop them. */
+  /**
+   * This fault changes nothing yet. The machine notes which writes are not synced, so that a power loss can drop them.
+   */
   z.strictObject({
     ...lease,
     kind: z.literal('powerLoss'),
@@ -63,12 +72,13 @@ export type HostAction = WithoutLease<
   Exclude<HostFault, { kind: 'production' | 'process' | 'powerLoss' | 'failpoint' }>
 >
 
+/** Returns whether the faults in force let the node produce a block at this height. */
 export const mayProduce = (faults: readonly HostFault[], height: number): boolean =>
   faults.every(fault => fault.kind !== 'production' || (height >= (fault.from ?? 0) && height <= (fault.to ?? height)))
 
 const amount = z.number().min(0)
 export const hostCountersSchema = z.object({
-  /** Calls to the disk. */
+  /** The numbers of calls to the disk that were delayed, and that were made to fail. */
   delayedCalls: amount,
   failedCalls: amount,
   /** The time for which the CPU limit kept the node from running. */
@@ -88,7 +98,7 @@ export type FolderModel = z.infer<typeof folderModelSchema>
 
 /** What is done to the files of a killed node. */
 export const fileLossSchema = z.discriminatedUnion('kind', [
-  /** What it wrote and did not sync is lost. With `torn`, a random part of that stays. */
+  /** The node loses what it wrote and did not sync. With `torn`, a random part of that data stays. */
   z.strictObject({
     kind: z.literal('powerLoss'),
     torn: z.literal(true).optional(),
@@ -106,31 +116,34 @@ export const fileLossSchema = z.discriminatedUnion('kind', [
 ])
 export type FileLoss = Readonly<z.infer<typeof fileLossSchema>>
 
-/** Offset of the first damaged byte in a file of this size, which must not be 0. */
+/** Returns the offset of the first damaged byte in a file of this size, which must not be 0. */
 export const damagedOffset = (at: number, size: number): number => Math.min(size - 1, Math.floor(at * size))
 
 /** The evidence of a power loss or of damage. */
 export const lostDataSchema = z.object({
-  /** Dropped or inverted, in all files together. */
+  /** The number of bytes that were dropped or inverted, in all files together. */
   bytes: z.int().min(0),
   /** The first of these files, relative to the node's data folder. */
   files: z.array(z.string().max(4_096)).max(MAX_NAMED_FILES),
   /** The model of a power loss of real processes. */
   folders: folderModelSchema.optional(),
-  /** The first things that it took: the `writes` to a file, or a change of its name. */
+  /** The first changes that the power loss dropped: the `writes` to a file, or a change of its name. */
   unsynced: z
     .array(z.object({ file: z.string().max(4_096), what: z.enum(['writes', 'creation', 'deletion', 'rename']) }))
     .max(2 * MAX_UNSYNCED_FILES)
     .optional(),
-  /** Present when the node has also run without a watch, so that it kept all that it wrote then. */
+  /**
+   * This is present if the node has also run while its writes were not watched. It kept everything that it wrote in
+   * that time.
+   */
   ranUnwatched: z.literal(true).optional(),
-  /** Present when it kept changes of folders for which the tracer had no room. */
+  /** This is present if the node kept changes of folders because the tracer had no room to note them. */
   hasOverflowed: z.literal(true).optional(),
-  /** For a power loss of real processes: it could drop only what was written since then. */
+  /** A power loss of real processes could drop only what was written since this time. */
   watchedSince: z.number().optional(),
   /** Why a power loss could drop nothing, as the rest of a sentence that begins with the name of the node. */
   blind: z.string().max(4_096).optional(),
-  /** Present when the watch saw no write in the node's data folder. */
+  /** This field is present when the watch saw no write in the node's data folder. */
   wroteNothing: z.literal(true).optional(),
   /** A file outside of that folder that the node wrote to. */
   wroteOutside: z.string().max(4_096).optional(),
@@ -147,15 +160,18 @@ export type UnsupportedFaults = { readonly [Ability in HostAbility]?: string | u
 export const hostReportSchema = z.object({
   /** The faults that are in force. */
   faults: z.array(hostFaultStatusSchema),
-  /** Present when the node has run without a watch on its writes. */
+  /** This field is present when the node has run without a watch on its writes. */
   ranUnwatched: z.literal(true).optional(),
-  /** Present when it was asked for. */
+  /** The counted calls to the disk are present only if the request asked for them. */
   diskCalls: countedCallsSchema.optional(),
   unsupported: z.partialRecord(z.enum(hostAbilities), z.string().max(4_096)),
 })
 export type HostReport = z.infer<typeof hostReportSchema>
 
-/** Returns what a machine does not support as lacks. `node` names the node that has reported them. */
+/**
+ * Converts the faults that a machine does not support into missing abilities. `node` names the node that has reported
+ * them.
+ */
 export function lacksOfHost(unsupported: UnsupportedFaults, node?: string): Lacks {
   const lacks: Lacks = {}
   for (const ability of hostAbilities) {

@@ -1,5 +1,5 @@
-// The link rules: for each ordered pair of nodes, what happens to the bytes from the first to the second. Network faults and
-// the permanent properties of a testnet's links both become links of this form.
+// The link rules: for each ordered pair of nodes, what happens to the bytes from the first to the second. Network
+// faults and the permanent properties of a testnet's links both become links of this form.
 import { z } from 'zod'
 
 /** What happens to traffic in one direction between two nodes. A property that is absent changes nothing. */
@@ -31,9 +31,9 @@ interface LinkProperty<T> {
   readonly schema: z.ZodType<T>
   /** The value that changes nothing: composed with any other value it gives that value. */
   readonly neutral: T
-  /** The value of two rows that act on one link at once. Commutative and associative. */
+  /** Returns the value that results when two rules act on one link. The operation is commutative and associative. */
   compose(a: T, b: T): T
-  /** Why only the kernel can do it; null when nodes can do it to their own streams. */
+  /** Why only the kernel can apply the property. It is null if nodes can apply it to their own streams. */
   readonly kernelOnly: string | null
 }
 
@@ -43,7 +43,7 @@ const sum = (a: number, b: number): number => a + b
 /** The probability that at least one of two independent events happens. */
 const either = (a: number, b: number): number => a + b - a * b
 
-/** What `rate` limits: the description of every such field. */
+/** Every field that limits the rate of a link has this description. */
 export const RATE_MEANING =
   'Bandwidth from one node to one other node, headers included and over all their connections. Each direction has its own limit.'
 
@@ -66,7 +66,7 @@ const definitions = {
   },
   rate: { schema: z.number().min(1), neutral: Number.POSITIVE_INFINITY, compose: Math.min, kernelOnly: null },
 } satisfies { [Name in keyof Link]-?: LinkProperty<Value<Name>> }
-/** The same with one type for all, for loops over them. */
+/** This is `definitions` with one type for all entries, so that code can loop over them. */
 const properties: Readonly<Record<keyof Link, LinkProperty<unknown>>> = definitions
 
 export const linkProperties = Object.keys(properties) as readonly (keyof Link)[]
@@ -81,38 +81,41 @@ export const linkSchema = z
 
 export const openLink: Link = { drop: false }
 
-/** The property's value, the neutral one where the link has none. */
+/** Returns the value of a property, or its neutral value if the link has none. */
 export const linkValue = <Name extends keyof Link>(link: Partial<Link>, name: Name): Value<Name> =>
   (link[name] ?? properties[name].neutral) as Value<Name>
 
-/** The properties that change something. */
+/** Returns the names of the properties that change something. */
 export const givenProperties = (link: Partial<Link>): (keyof Link)[] =>
   linkProperties.filter(name => linkValue(link, name) !== properties[name].neutral)
 
-/** A link with these properties, without those that change nothing: equal links have equal fields. */
+/** Returns a link with these properties, without those that change nothing. Equal links therefore have equal fields. */
 export const linkWith = (values: Partial<Link>): Link => ({
   ...openLink,
   ...Object.fromEntries(givenProperties(values).map(name => [name, values[name]])),
 })
 
-/** The link when both act at once. Commutative and associative; an open link changes nothing. */
+/**
+ * Returns the link that results when both act at once. The operation is commutative and associative, and an open link
+ * changes nothing.
+ */
 export function composeLinks(a: Link, b: Link): Link {
   const composed = linkProperties.map(name => [name, properties[name].compose(linkValue(a, name), linkValue(b, name))])
   return linkWith(Object.fromEntries(composed))
 }
 
-/** True when the link changes nothing. */
+/** Returns whether the link changes nothing. */
 export const isOpen = (link: Link): boolean => givenProperties(link).length === 0
 
-/** Equal for links that do the same, in whatever order their fields are. */
+/** Returns a key that is equal for links with the same effect, whatever the order of their fields. */
 export const linkKey = (link: Link): string => linkProperties.map(name => linkValue(link, name)).join(' ')
 
 export const sameLink = (a: Link, b: Link): boolean => linkKey(a) === linkKey(b)
 
-/** True when nothing passes the link at all. */
+/** Returns whether nothing passes the link at all. */
 export const dropsEverything = (link: Link): boolean => link.drop || linkValue(link, 'loss') >= 1
 
-/** The property that nodes cannot apply to their own streams, and why; undefined when they can apply all. */
+/** Returns why the link needs the kernel, or undefined if nodes can apply all its properties to their own streams. */
 export function whyKernelOnly(link: Link): string | undefined {
   const name = givenProperties(link).find(each => properties[each].kernelOnly !== null)
   return name && `${name} needs the kernel: ${properties[name].kernelOnly}`
@@ -123,7 +126,10 @@ export interface LinkPeer {
   readonly name: string
   readonly host: string
   readonly peerId: string
-  /** In the place of `host`: the peer is a process of the row's own node, behind this TCP port. Only the kernel can cut it off. */
+  /**
+   * With a port in place of `host`, the peer is a process of the rule's own node that listens at this TCP port. Only
+   * the kernel can cut it off.
+   */
   readonly port?: number | undefined
 }
 
@@ -134,11 +140,14 @@ export interface LinkClass {
   readonly peers: readonly LinkPeer[]
 }
 
-/** One node's share of the link rules. */
+/**
+ * One node's share of a link rule, also called a row. It says what happens to the traffic between that node and its
+ * peers.
+ */
 export interface LinkRow {
   /** Rows with different ids compose; a row with the same id replaces the earlier one. */
   readonly id: string
-  /** Absolute end, milliseconds since the epoch. The node removes the row itself at that time. */
+  /** Absolute end, in milliseconds since the epoch. The node removes the row itself at that time. */
   readonly endsAt: number
   readonly classes: readonly LinkClass[]
 }

@@ -34,9 +34,9 @@ export type MaintenanceOrder = z.infer<typeof maintenanceOrderSchema>
 /** What became of an order. */
 export const maintenanceReportSchema = z.object({
   startedAt: z.number(),
-  /** null while it is carried out. */
+  /** This is null while the order is being carried out. */
   endedAt: z.number().nullable(),
-  /** That of the last command that ran, or 0 without any. Absent when there is a `problem`. */
+  /** The exit code of the last command that ran, or 0 if none ran. It is absent when there is a `problem`. */
   exitCode: z.int().optional(),
   problem: z.string().max(MAX_OUTPUT_CHARS).optional(),
   /** Each command with the end of its output, without keys. */

@@ -1,27 +1,33 @@
-// The actions on the process of a node. The runner, the supervisors, the agents and the simulator all use these words.
+// The actions on the process of a node. The runner, the testnet and node supervisors, the net and engine agents and the
+// simulator all use these words.
 
 import type { ReleaseName } from '../testnet/releases.ts'
 import type { FileLoss, LostData } from './host-faults.ts'
 import type { TimeJumps } from './time-jumps.ts'
 
 export type NodeAction =
-  /** Ends the process immediately (SIGKILL), and keeps the node down. For a node that is down, it only changes the end. */
+  /**
+   * Ends the process immediately (SIGKILL), and keeps the node down. For a node that is already down, it only changes
+   * `until`.
+   */
   | 'kill'
-  /** The same as `kill`, with a clean shutdown. */
+  /** Shuts the process down cleanly, and then keeps the node down as `kill` does. */
   | 'halt'
-  /** Starts a node that is down, and does nothing to another. */
+  /** Starts a node that is down, and does nothing to a running node. */
   | 'revive'
-  /** Stops all threads (SIGSTOP). For a paused node, it only changes the end. */
+  /** Stops all threads (SIGSTOP). For a node that is already paused, it only changes `until`. */
   | 'pause'
-  /** Continues a paused node, and does nothing to another. */
+  /** Continues a paused node, and does nothing to any other node. */
   | 'resume'
   /** Shuts the process down, paused or not, and starts another. */
   | 'restart'
-  /** Gives a node that runs another build its own again, and does nothing to another. */
+  /** Returns a node that runs another build to its own build, and does nothing to any other node. */
   | 'restore'
   /** Moves the end of another build to `until`, and does nothing to a node that runs its own. */
   | 'extend-build'
-  /** Stores `jumps` of the time for a node in any state. Its clocks follow them at their moments, and after each start. */
+  /**
+   * Stores `jumps` of the time for a node in any state. Its clocks follow them at their moments, and after each start.
+   */
   | 'store-jumps'
 
 /** Tells whether the action only ends what another one has begun. */
@@ -36,14 +42,20 @@ export interface OtherBuild {
   readonly command?: string | undefined
   /** The image of a container. */
   readonly image?: string | undefined
-  /** A fault names those that replace `client.args`. The supervisor of a process gets all arguments of the client. */
+  /**
+   * In a fault, these arguments replace `client.args`. The supervisor of a process gets all arguments of the client
+   * here.
+   */
   readonly args?: readonly string[] | undefined
-  /** It becomes the node's own build, until the testnet is stopped. */
+  /** With `true` the build becomes the node's own, until the testnet is stopped. */
   readonly keep?: boolean | undefined
 }
 
 export interface ActionOptions {
-  /** When a kill, a pause or another build ends by itself, milliseconds since the epoch; without it, it ends only on request. */
+  /**
+   * When a kill, a pause or another build ends by itself, in milliseconds since the epoch. Without this time, it ends
+   * only on request.
+   */
   readonly until?: number | undefined
   /** The build that runs after a restart. */
   readonly build?: OtherBuild | undefined
@@ -53,16 +65,16 @@ export interface ActionOptions {
   readonly loss?: FileLoss | undefined
   /** With `pod`, a kill deletes the node's pod, and Kubernetes starts another. */
   readonly how?: 'pod' | undefined
-  /** The time that a halt waits before it kills, if not that of a node. */
+  /** How long a halt waits before it kills the process. It defaults to the node's own limit. */
   readonly graceMs?: number | undefined
   readonly jumps?: TimeJumps
-  /** True when a person wants the action, and no experiment. */
+  /** This is true when a user asks for the action, and not an experiment. */
   readonly byHand?: boolean | undefined
 }
 
 /** What an action did to a process. */
 export interface ProcessAct {
-  /** The process that was ended or stopped; null when there was none or it was stopped already. */
+  /** The process that was ended or stopped. It is null if there was none, or if it was already stopped. */
   readonly pid: number | null
   /** When the next process was started, where the call resolves noticeably later. */
   readonly at?: number | undefined

@@ -1,11 +1,15 @@
-// The jumps of a testnet's time (ADR 19). After one, the chain's time is ahead of the true time for good. Everything that Trellis
-// observes, records and shows is in true time, and these functions convert between the two. Pure.
+// The jumps of a testnet's time (ADR 19). After one, the chain's time is ahead of the true time for good. Everything
+// that Trellis observes, records and shows is in true time, and these functions convert between the two. The code is
+// pure.
 
 import { z } from 'zod'
 
-/** Each status of a node lists all jumps. */
+/** The number of jumps is limited, because each status of a node lists them all. */
 export const MAX_TIME_JUMPS = 256
-/** A hundred years. Times in nanoseconds, as Go and the kernel have them, end in the year 2262. */
+/**
+ * The time may be at most a hundred years ahead. Times in nanoseconds, as Go and the kernel have them, end in the year
+ * 2262.
+ */
 export const MAX_AHEAD_MS = 36_500 * 86_400_000
 
 export const timeJumpsSchema = z
@@ -19,7 +23,7 @@ export const timeJumpsSchema = z
   .max(MAX_TIME_JUMPS)
 
 export type TimeJump = Readonly<z.infer<typeof timeJumpsSchema>[number]>
-/** The earliest comes first. A testnet whose time has never jumped may have no list. */
+/** A list of jumps, the earliest first. A testnet whose time has never jumped may have no list. */
 export type TimeJumps = readonly TimeJump[] | undefined
 
 /** Returns each jump of these lists once, the earliest first. */
@@ -42,7 +46,7 @@ export function trueTimeOf(jumps: TimeJumps, chainTime: number): number {
 
 /** The time of the chain at one node. */
 export interface ChainTime {
-  /** All that the node knows of. The last may still be to come. */
+  /** All jumps that the node knows of. The last one may still be in the future. */
   readonly jumps: readonly TimeJump[]
   /** How far all processes of the node are known to be ahead. */
   readonly confirmedMs: number

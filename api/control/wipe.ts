@@ -1,4 +1,5 @@
-// The requests to a node to delete its chain or its addresses, on all platforms, and what our own validator then waits for.
+// The requests to a node to delete its chain or its addresses, on all platforms, and what our own validator then waits
+// for.
 import type { Genesis, NodeConfig } from '../configs/node-config.ts'
 
 /**
@@ -7,10 +8,16 @@ import type { Genesis, NodeConfig } from '../configs/node-config.ts'
  */
 export const WIPE_FILE = 'wipe'
 
-/** With this file a node forgets the addresses of its peers. Its data are from another testnet, which may still run with the same keys. */
+/**
+ * A node with this file forgets the addresses of its peers. Its data are from another testnet, which may still run with
+ * the same keys.
+ */
 export const MOVED_FILE = '.moved'
 
-/** A missing peer may have the only copy of the chain, but it may also never return. */
+/**
+ * A wiped validator stops waiting for its peers once its head is this old. A missing peer may have the only copy of the chain, but it may
+ * also never return.
+ */
 export const MISSING_PEERS_MS = 300_000
 
 /** Returns the number of peers below which a validator assumes that it is cut off. */

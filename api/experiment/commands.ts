@@ -13,9 +13,9 @@ export const commandFields = {
     .max(64)
     .meta({ examples: [['./deploy.sh']] })
     .describe(
-      'The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file.',
+      'The program and its arguments, without a shell. The program gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file.',
     ),
-  image: image.optional().describe('On Kubernetes, where it is required: the container image in which it runs.'),
+  image: image.optional().describe('The container image in which the command runs. It is required on Kubernetes.'),
   timeout: duration({ min: '100ms', max: '1h' })
     .default('60s')
     .describe('After this time the command and all its processes are killed, and the run is inconclusive.'),
@@ -45,23 +45,26 @@ export const resolveCommand = ({
   timeoutMs: milliseconds(timeout),
 })
 
-/** One run of a step, in the record. It is stored before the command starts. */
+/** The record of one run of a step. It is stored before the command starts. */
 export const commandRunSchema = z.object({
   name: z.string().max(253),
   /** The node behind TRELLIS_RPC_URL. */
   node: z.string().max(253),
-  /** null when it has not started. */
+  /** This is null if the command has not started. */
   startedAt: z.number().nullable(),
-  /** null while it runs. */
+  /** This is null while the command runs. */
   endedAt: z.number().nullable(),
-  /** Present when it ended by itself. */
+  /** The exit code is present if the command ended by itself. */
   exitCode: z.int().optional(),
-  /** Otherwise what happened to it, such as `was killed after its timeout of 5 s`. */
+  /** What happened to a command that has no exit code, such as `was killed after its timeout of 5 s`. */
   problem: z.string().max(MAX_OUTPUT_CHARS).optional(),
   /** The end of its standard output and error, without keys. */
   output: z.string().max(MAX_OUTPUT_CHARS),
 })
 export type CommandRun = z.infer<typeof commandRunSchema>
 
-/** As in `git bisect run`, the exit code 125 of a check means "cannot tell". A shell gives 126 and 127 for what it cannot start, and more for signals. */
+/**
+ * As in `git bisect run`, the exit code 125 of a check means "cannot tell". A shell gives 126 and 127 for a program
+ * that it cannot start, and higher codes for signals.
+ */
 export const CANNOT_TELL = 125

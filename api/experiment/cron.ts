@@ -1,4 +1,4 @@
-// When a schedule is due: five fields as in crontab(5), in a time zone of the IANA database.
+// Computes when a schedule is due. A schedule has five fields as in crontab(5), and a time zone of the IANA database.
 import { Cron } from 'croner'
 
 const MINUTE_MS = 60_000
@@ -14,10 +14,13 @@ const fields = [
   const item = `(([*?]|${value}-${value})(/[0-9]+)?|${value})`
   return `${item}(,${item})*`
 })
-/** Matches every valid expression in lower case, and no other but those with a wrong step, range or date. For JavaScript and RE2. */
+/**
+ * This pattern matches every valid expression in lower case. The only invalid ones that it matches have a wrong step,
+ * range or date. It works in JavaScript and in RE2.
+ */
 export const CRON_PATTERN = `^ *(${fields.join(' +')}|@(annually|monthly|weekly|yearly|daily|hourly)) *$`
 
-/** What is wrong with the expression or the time zone; undefined when nothing is. */
+/** Returns what is wrong with the expression or the time zone, or undefined if both are valid. */
 export function problemOf(
   cron: string,
   timeZone: string,
@@ -35,15 +38,16 @@ export function problemOf(
   return undefined
 }
 
-/** The first time after `after`, milliseconds since the epoch; undefined when there is none. */
+/** Returns the first scheduled time after `after`, in milliseconds since the epoch, or undefined if there is none. */
 export const nextTime = (cron: string, timeZone: string, after: number): number | undefined =>
   patternOf(cron, timeZone).nextRun(new Date(after))?.getTime()
 
-/** The last time not after `until`, and after `after`; undefined when there is none. */
+/** Returns the last scheduled time that is after `after` and not after `until`, or undefined if there is none. */
 export function lastTime(cron: string, timeZone: string, after: number, until: number): number | undefined {
   let last = nextTime(cron, timeZone, after)
   if (last === undefined || last > until) return undefined
-  // Bisects, because after a long outage very many times may lie in between. None lies between `end` and `until`.
+  // The loop bisects, because very many scheduled times may have passed in a long outage. No scheduled time lies
+  // between `end` and `until`.
   for (let end = until; end - last >= MINUTE_MS; ) {
     const middle: number = Math.floor((last + end) / 2)
     const next = nextTime(cron, timeZone, middle)

@@ -1,12 +1,16 @@
-// A failpoint is a call to the disk, a line of the log or a function at which a client is held, so that a fault hits it exactly there (ADR 121, ADR 170).
+// A failpoint is a call to the disk, a line of the log or a function at which a client is held, so that a fault hits it
+// exactly there (ADR 20).
 import { z } from 'zod'
 import { MAX_FUNCTION_NAME_CHARS } from '../observing/coverage.ts'
 import { lifePhases } from '../observing/life-phases.ts'
 
-/** They are in the order of native/failpoints.c. */
+/** The calls are in the same order as in native/faults/failpoints.c. */
 export const diskCalls = ['write', 'sync', 'rename'] as const
 
-/** A client continues by itself when it has been held this much longer than planned. A fault that is injected later has missed its point. */
+/**
+ * A client continues by itself when it has been held this much longer than planned. A fault that is injected later has
+ * missed its point.
+ */
 export const MAX_HOLD_MS = 5_000
 const MAX_COUNTED_CALLS = 256
 const MAX_FILE_CHARS = 255
@@ -32,13 +36,13 @@ export const failpointFields = {
     .max(1_000_000)
     .optional()
     .describe(
-      'For the events `disk` and `log`: which of the matching calls or lines counts, from the time at which the fault begins to wait. Default: `1`.',
+      'For the events `disk` and `log`: the number of the matching call or line at which the node is held. They are counted from the time at which the fault begins to wait. Default: `1`.',
     ),
   during: z
     .enum(lifePhases)
     .optional()
     .describe(
-      'For the events `disk` and `function`. `start`: after a restart, until the node gets its peers back. `catch-up`: from then until a new block. `run`: afterwards. `stop`: in a shutdown, which Trellis begins for this. Default: at any time.',
+      'For the events `disk` and `function`: the phase in which the node is held. `start`: after a restart, until the node gets its peers back. `catch-up`: from then until a new block. `run`: afterwards. `stop`: in a shutdown, which Trellis begins for this. Default: at any time.',
     ),
   line: z.string().min(1).max(256).optional().describe("For the event `log`: a text in a line of the client's output."),
   name: z
@@ -48,12 +52,15 @@ export const failpointFields = {
     .meta({ examples: ['BlockStore.SaveBlock'] })
     .optional()
     .describe(
-      'For the event `function`: a function of the client. The end of its name is enough if no other function has that, as in `BlockStore.SaveBlock` or `store::commit`.',
+      'For the event `function`: a function of the client. The end of its name is enough if no other function ends like that, as in `BlockStore.SaveBlock` or `store::commit`.',
     ),
 }
 export type FailpointTerms = Readonly<z.infer<z.ZodObject<typeof failpointFields>>>
 
-/** How often a client has made one call to files of one pattern, and in how many of its `during` phases. Each block begins a new `run`. */
+/**
+ * Counts how often a client has made one call to files of one pattern during one phase. `visits` is the number of times
+ * that the phase had such a call. Each block begins a new `run` phase.
+ */
 const countedCallSchema = z.object({
   during: z.enum(lifePhases),
   call: z.enum(diskCalls),

@@ -9,7 +9,10 @@ export const soakSchema = z.strictObject({
 
 export type DriftFigure = 'memory' | 'openFiles' | 'diskPerBlock' | 'blockTime' | 'restartTime' | 'syncPerBlock'
 
-/** `at`: milliseconds since the start of the soak. `value`: the mean of so many `rounds`, in bytes, milliseconds or files. */
+/**
+ * One point of a figure's course. `at` counts milliseconds since the start of the soak. `value` is the mean over
+ * `rounds` rounds, in bytes, milliseconds or files.
+ */
 export interface DriftPoint {
   readonly at: number
   readonly value: number
@@ -19,14 +22,20 @@ export interface DriftPoint {
 /** How one figure has developed during a soak. */
 export interface Drift {
   readonly figure: DriftFigure
-  /** Absent for a figure of the whole chain. */
+  /** The node is absent for a figure of the whole chain. */
   readonly node?: string | undefined
-  /** `grows`: it has grown markedly, and still does. `rose`: it is markedly higher than at the start, but no longer grows surely. */
+  /**
+   * With `grows`, the figure has grown markedly and still does. With `rose`, it is markedly higher than at the start,
+   * but it is not certain that it still grows.
+   */
   readonly course: 'grows' | 'rose' | 'steady' | 'fell' | 'too-few-rounds'
   /** The usual value in the first rounds, and in the last. */
   readonly first: number
   readonly last: number
-  /** The change in an hour after the first third of the soak, with its 95 % confidence interval. Absent with too few rounds. */
+  /**
+   * The change in an hour after the first third of the soak, with its 95 % confidence interval. It is absent with too
+   * few rounds.
+   */
   readonly perHour?: { readonly slope: number; readonly low: number; readonly high: number } | undefined
   readonly points: readonly DriftPoint[]
 }
@@ -34,7 +43,7 @@ export interface Drift {
 export interface SoakSummary {
   /** Whether this is only the verdict so far. */
   readonly isRunning: boolean
-  /** Milliseconds since the epoch. */
+  /** When the soak began, in milliseconds since the epoch. */
   readonly startedAt: number
   readonly elapsedMs: number
   readonly plannedMs: number

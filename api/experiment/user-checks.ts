@@ -1,13 +1,17 @@
 // The user's checks: commands and requests that must succeed after a run, or throughout it (docs/guides/own-checks.md).
 
 import { z } from 'zod'
+import { required } from '../../foundation/required.ts'
 import type { Endpoints } from '../access.ts'
 import { userRequestSchema } from '../client/user-request.ts'
 import { duration, milliseconds } from '../values/units.ts'
 import { commandFields, MAX_OUTPUT_CHARS } from './commands.ts'
 
 export const MAX_CHECKS = 24
-/** Two for each start, each end and each outage of the 256 faults that a run may have, and some to spare. */
+/**
+ * The record keeps two successful tries for each start, end and outage of the 256 faults that a run may have, and has
+ * room to spare.
+ */
 export const MAX_CHECK_PASSES = 1_600
 /** The most tries without a result that are kept. The try that breaks a check is kept in any case. */
 export const MAX_CHECK_MISSES = 4_000
@@ -31,9 +35,11 @@ const userRequest = userRequestSchema.extend({
 export type UserRequest = z.infer<typeof userRequest>
 
 export const userCheckFields = {
-  command: commandFields.command.optional().describe(commandFields.command.description!),
+  command: commandFields.command
+    .optional()
+    .describe(required(commandFields.command.description, 'the description of `command`')),
   image: commandFields.image.describe(
-    'On Kubernetes, where a `command` requires it: the container image in which it runs. With `every` it must have `sh`, `sleep` and `tail`.',
+    'The container image in which the `command` runs. On Kubernetes, a `command` requires it.',
   ),
   request: userRequest.optional().describe('An HTTP request, in the place of a `command`.'),
   node: z
@@ -42,24 +48,24 @@ export const userCheckFields = {
     .max(253)
     .optional()
     .describe(
-      'The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. While a fault keeps it down, and until it is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node.',
+      'The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. On one machine it may be a service. From a fault that takes it down until it is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node.',
     ),
   every: duration({ min: '100ms', max: '1h' })
     .optional()
     .describe(
-      'Repeats the check from the steady state on, also during the faults, with this time between two tries. Default: it runs once, at the end.',
+      'The time between two tries. The check then repeats from the steady state on, also during the faults. Default: it runs once, at the end.',
     ),
   timeout: duration({ min: '100ms', max: '1h' })
     .optional()
     .describe(
-      'With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without it, the run is inconclusive. Default: `10s` with `every`, otherwise `60s`.',
+      'The time limit of a try. With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without it, the run is inconclusive. Default: `10s` with `every`, otherwise `60s`.',
     ),
 }
 
-/** It has either a command or a request. */
+/** A check with its defaults and with durations in milliseconds. It has either a command or a request. */
 export type UserCheck = Omit<z.infer<z.ZodObject<typeof userCheckFields>>, 'every' | 'timeout'> & {
   readonly name: string
-  /** Absent for a check that runs once, at the end. */
+  /** This field is absent for a check that runs once, at the end. */
   readonly everyMs?: number
   readonly timeoutMs: number
 }
@@ -77,9 +83,12 @@ export const resolveUserCheck = ({
 const checkTrySchema = z.object({
   from: z.number(),
   to: z.number(),
-  /** Absent when it did not end by itself. A request has 1 for a wrong answer, and 125 when its expression failed. */
+  /**
+   * The exit code is absent if the try did not end by itself. A request has 1 for a wrong answer, and 125 if its
+   * expression failed.
+   */
   exitCode: z.int().optional(),
-  /** What ended it instead. Absent together with `exitCode` when it reached its timeout. */
+  /** What ended a try that has no exit code. Both fields are absent if the try reached its timeout. */
   problem: z.string().max(MAX_OUTPUT_CHARS).optional(),
   /** The request was refused, or got an error. */
   isUnanswered: z.literal(true).optional(),
@@ -94,18 +103,25 @@ export const checkRunSchema = z.object({
   tries: z.int().min(0),
   /** The longest try that succeeded. */
   slowestMs: z.number().min(0),
-  /** Of the tries that succeeded, the first two after each start and each end of a fault, and after a miss. */
+  /** The successful tries that are kept: the first two after each start and each end of a fault, and after a miss. */
   passes: z.array(checkTrySchema.partial({ output: true })).max(MAX_CHECK_PASSES),
   misses: z.array(checkTrySchema).max(MAX_CHECK_MISSES + 1),
-  /** Why it stopped before the end of the observation, if no try was the reason. */
+  /** Why the check stopped before the end of the observation, if no try was the reason. */
   problem: z.string().max(MAX_OUTPUT_CHARS).optional(),
 })
 export type CheckRun = z.infer<typeof checkRunSchema>
 
-/** Returns the URL to which a request goes. `endpoints`: those of the node. @throws Error when it has no such endpoint */
+/**
+ * Returns the URL to which a request goes.
+ * @param endpoints The endpoints of the node.
+ * @throws Error if the node has no HTTP endpoint of that name.
+ */
 export function requestUrl({ url, endpoint = 'rpc' }: UserRequest, node: string, endpoints: Endpoints = {}): string {
-  const usable = Object.keys(endpoints).filter(name => /^https?:/.test(endpoints[name]!))
-  if (url !== undefined || usable.includes(endpoint)) return url ?? endpoints[endpoint]!
+  if (url !== undefined) return url
+  const httpEndpoints = new Map(Object.entries(endpoints).filter(([, address]) => /^https?:/.test(address)))
+  const found = httpEndpoints.get(endpoint)
+  if (found !== undefined) return found
+  const usable = [...httpEndpoints.keys()]
   throw new Error(
     `${node} has no HTTP endpoint \`${endpoint}\`: set \`request.endpoint\` to one of ${usable.join(', ')}`,
   )

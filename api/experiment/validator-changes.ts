@@ -1,4 +1,5 @@
-// The changes of a validator set: how a file describes them, and what the runner asks of a sidecar (docs/guides/validators.md).
+// The changes of a validator set: how a file describes them, and what the runner asks of a sidecar
+// (docs/guides/validators.md).
 import { z } from 'zod'
 import { requestFields } from '../client/client-api.ts'
 import { fill } from '../client/placeholders.ts'
@@ -8,9 +9,11 @@ export const validatorChange = z.enum(validatorChanges)
 export type ValidatorChange = z.infer<typeof validatorChange>
 
 /**
- * Which sidecar asks the chain for a change of a node. `itself`: that of the node. `another`: that of any node, and if possible
- * of another validator. `member`: only that of another validator, which repeats it until it is accepted, as `rejoinArgs` describes.
- * `all`: each node votes for it, again and again until the set shows it.
+ * Says which sidecar asks the chain to change a node's place in the validator set:
+ * - `itself`: the sidecar of that node.
+ * - `another`: the sidecar of any node, and if possible of another validator.
+ * - `member`: only the sidecar of another validator, which repeats the request until it is accepted (see `rejoinArgs`).
+ * - `all`: every node votes for the change, repeatedly, until the set shows it.
  */
 const changeSender = z.enum(['itself', 'another', 'member', 'all'])
 export type ChangeSender = z.infer<typeof changeSender>
@@ -19,7 +22,7 @@ export type ChangeSender = z.infer<typeof changeSender>
 export const changeSendersSchema = z.partialRecord(validatorChange, changeSender)
 export type ChangeSenders = z.infer<typeof changeSendersSchema>
 
-/** Returns the changes that any of these nodes can make; undefined if they can make none. */
+/** Returns the changes that any of these nodes can make. Returns undefined if they can make none. */
 export function possibleChanges(
   nodes: readonly { readonly changes?: ChangeSenders | undefined }[],
 ): ValidatorChange[] | undefined {
@@ -34,11 +37,14 @@ export const changeRequestSchema = z.object({
   change: validatorChange,
   /** The node whose place in the set changes. */
   node: z.string().regex(/^[a-z0-9][-a-z0-9.]{0,252}$/),
-  /** Its weight after the change, in the units of the Testnet; 0 when it leaves. */
+  /** The node's weight after the change, in the units of the Testnet. It is 0 when the node leaves. */
   weight: z.number().min(0).max(MAX_WEIGHT),
-  /** Only tells the node that its next wipe keeps nothing, if that comes within this time. */
+  /**
+   * With this field the request only tells the node that its next wipe keeps nothing, if that wipe comes within this
+   * time.
+   */
   wipesAllWithinMs: z.number().optional(),
-  /** Takes back a vote that is no longer needed. */
+  /** With this field the request takes back a vote that is no longer needed. */
   isWithdrawn: z.literal(true).optional(),
 })
 export type ChangeRequest = z.infer<typeof changeRequestSchema>
@@ -58,7 +64,7 @@ const changeAction = (description: string) =>
     .optional()
     .describe(description)
 
-/** `client.exec.validators` */
+/** The schema of `client.exec.validators`. */
 export const changeSettings = z.strictObject({
   join: changeAction('The command or request that makes this node a validator with `{weight}`.'),
   leave: changeAction(
@@ -71,7 +77,7 @@ export const changeSettings = z.strictObject({
     .max(64)
     .optional()
     .describe(
-      'For a cluster like etcd, whose removed members cannot run on. The commands then run in another validator, which gets the name of the node as `{target}` and repeats them until they succeed. Trellis kills the node before `leave`, which must add it again without a vote. It then starts without any data, and from then on with these further arguments.',
+      'For a cluster like etcd, whose removed members cannot keep running: the further arguments with which a node rejoins. The commands then run in another validator, which gets the name of the node as `{target}` and repeats them until they succeed. Trellis kills the node before `leave`, which must add it again without a vote. The node then starts without any data, and keeps these arguments.',
     ),
 })
 export type ChangeSettings = z.infer<typeof changeSettings>

@@ -46,7 +46,7 @@ const variation = z.strictObject({
     .enum(['all', 'some', 'late'])
     .default('all')
     .describe(
-      'Which nodes get the chosen alternative. With `some` only a random part does, for example to mix two versions; Trellis may split a group for that. With `late` only the groups that have `joins` do.',
+      'Which nodes get the chosen alternative. With `some` only a random part does, for example to mix two versions. Trellis may split a group for that. With `late` only the groups that have `joins` do.',
     ),
   since: z
     .string()
@@ -61,10 +61,10 @@ const variation = z.strictObject({
 
 export const variationsSchema = named(z.union([fieldValues, z.boolean(), variation])).meta({
   description:
-    'Changes to this testnet that `trellis explore` tries at random; other commands ignore them (docs/guides/search.md). A list under the path of a field gives its values, such as `chain.blockInterval: [500ms, 2s]`. `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. An entry with another name lists its alternatives in `oneOf`. An entry replaces the variation of the same name in the preset, and `false` turns that off. Default: those of the preset.',
+    'Changes to this testnet that `trellis explore` tries at random. Other commands ignore them (docs/guides/search.md). A list under the path of a field gives its values, such as `chain.blockInterval: [500ms, 2s]`. `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. An entry with another name lists its alternatives in `oneOf`. An entry replaces the variation of the same name in the preset, and `false` turns that off. Default: those of the preset.',
 })
 
-/** As a file or a preset writes them, without defaults. */
+/** The variations as a file or a preset writes them, without defaults. */
 export type Variations = Readonly<Record<string, boolean | VariedValue[] | Variation>>
 export type Variation = z.input<typeof variation>
 export type Alternative = Variation['oneOf'][string]
@@ -72,12 +72,15 @@ export type Alternative = Variation['oneOf'][string]
 export const hasAlternatives = (entry: Variations[string]): entry is Variation =>
   typeof entry === 'object' && !Array.isArray(entry)
 
-/** With one of these a file runs scripts of its own, which may depend on the nodes and on the preset's command line. */
+/**
+ * A file with one of these fields runs scripts of its own, which may depend on the nodes and on the preset's command
+ * line.
+ */
 const ownCommands = ['command', 'processes', 'setup', 'prepare', 'status', 'watch']
 
 /**
- * Returns the file's variations, followed by those of its preset that the file leaves open. `chain` and `groups`: as the file writes them.
- * A `false` remains only if the preset has no such entry.
+ * Returns the file's variations, followed by those of its preset that the file leaves open. `chain` and `groups` are as
+ * the file writes them. An entry that is `false` remains only if the preset has no such entry.
  */
 export function withPresetVariations(
   own: Variations,
@@ -97,10 +100,14 @@ export function withPresetVariations(
   ])
 }
 
-/** Whether the group or its chain sets something that the alternative sets. Many options can be given both as an argument and in a file. */
+/**
+ * Returns whether the group or its chain sets something that the alternative sets. Many options can be given both as an
+ * argument and in a file.
+ */
 function hasChosen(group: unknown, change: unknown): boolean {
-  const [own, changed] = [group, change].map(each => optionsOf(valueAt(each, ['client'])))
-  return !own!.isDisjointFrom(changed!) || overlaps(group, change)
+  const writtenOptions = optionsOf(valueAt(group, ['client']))
+  const changedOptions = optionsOf(valueAt(change, ['client']))
+  return !writtenOptions.isDisjointFrom(changedOptions) || overlaps(group, change)
 }
 
 function overlaps(own: unknown, change: unknown): boolean {
@@ -119,10 +126,11 @@ function optionsOf(settings: unknown): Set<string> {
     typeof value === 'object' && value !== null && !Array.isArray(value)
       ? Object.entries(value).flatMap(([field, each]) => fieldsIn(each, [...path, field]))
       : [path.join('.')]
-  const [args, files] = ['args', 'files'].map(field => Object.values(valueAt(settings, [field]) ?? {}))
+  const args = Object.values(valueAt(settings, ['args']) ?? {})
+  const files = Object.values(valueAt(settings, ['files']) ?? {})
   const names = [
-    ...args!.flatMap(word => /^--?([a-z][^=]*)/i.exec(String(word))?.[1] ?? []),
-    ...files!.flatMap(file => fieldsIn(file, [])),
+    ...args.flatMap(word => /^--?([a-z][^=]*)/i.exec(String(word))?.[1] ?? []),
+    ...files.flatMap(file => fieldsIn(file, [])),
   ]
   return new Set(names.filter(Boolean).map(name => name.replaceAll('-', '_')))
 }

@@ -5,7 +5,7 @@ import { checkPlain, type Kind } from '../parsing/parse.ts'
 import { fieldsAt, schemaAt } from '../parsing/schema-walk.ts'
 import type { Variations, VariedValue } from './variations.ts'
 
-/** Names listed in a message at most. */
+/** A message lists at most this many names. */
 const MAX_LISTED = 16
 
 /** One value of one entry. */
@@ -16,7 +16,10 @@ export interface Assignment {
   readonly path: Path
 }
 
-/** Returns the values of each varied field. The fields are sorted, because neither Helm nor an API server keeps their order. */
+/**
+ * Returns the values of each varied field. The fields are sorted, because neither Helm nor an API server keeps their
+ * order.
+ */
 export const variedFields = (variations: Variations = {}): Assignment[][] =>
   Object.entries(variations)
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -36,28 +39,29 @@ export const combinationsOf = (variations: Variations): Assignment[][] =>
     [[]],
   )
 
-/** Prefix of fields of the Testnet's spec. */
+/** The fields of the Testnet's spec have this prefix in the variations of an experiment. */
 export const TESTNET = 'testnet.'
-/** The violation for such a field when all runs share one testnet. */
+/** The message and the fix for a field of the Testnet, when all runs share one testnet. */
 export const onlyOwnTestnets = {
   message: 'is a field of the Testnet, so every run needs its own testnet',
   fix: 'run it with the file of the testnet: `trellis chaos run FILE --on TESTNET.yaml`',
 }
 export const isOfTestnet = ({ field }: Pick<Assignment, 'field'>): boolean => field.startsWith(TESTNET)
 
-/** The values by their fields. */
+/** Returns the assigned values by their fields. */
 export const valuesOf = (assignments: readonly Assignment[]): Record<string, VariedValue> =>
   Object.fromEntries(assignments.map(({ field, value }) => [field, value]))
 
-/** `faults.far.duration 10s, testnet.network.stack casper` */
+/** Returns a text such as `faults.far.duration 10s, testnet.network.stack casper`. */
 export const assignmentsText = (assignments: readonly Assignment[]): string =>
   assignments.map(({ field, value }) => `${field} ${value}`).join(', ')
 
 export type Varied<T> = { readonly value: T } | { readonly violations: readonly RuleViolation[] }
 
 /**
- * The document with the values, checked. Violations name their place in the document, or in the matrix where the matrix
- * names an unknown field. `prefix`: what the matrix writes before fields of this document.
+ * Puts the values into the document, and checks the result. A violation names its place in the document, or in the
+ * matrix if the matrix names an unknown field.
+ * @param prefix The text that the matrix writes before the fields of this document.
  */
 export function vary<T extends object>(
   kind: Kind<T>,
@@ -69,7 +73,7 @@ export function vary<T extends object>(
   return 'value' in varied ? checkPlain(kind, varied.value) : varied
 }
 
-/** The same without the check of the result, and so without defaults. */
+/** Puts the values into the document like `vary`, but does not check the result, and so adds no defaults. */
 export function withValues<Written>(
   kind: Kind<unknown>,
   document: Written,
@@ -86,7 +90,10 @@ export function withValues<Written>(
   return violations.length > 0 ? { violations } : { value: varied as Written }
 }
 
-/** The violation at the place of the matrix value that causes it; undefined when no single value does. */
+/**
+ * Moves the violation to the place of the value in the matrix that causes it. Returns undefined if no single value
+ * does.
+ */
 export function atItsValue(
   violation: RuleViolation,
   document: unknown,
@@ -105,7 +112,10 @@ export function atItsValue(
 
 type Missing = Omit<RuleViolation, 'path'>
 
-/** The place of a field that a matrix names by a path below `spec`, items of lists by their names. */
+/**
+ * Returns the place of a field that a matrix names. The name is a path below `spec`, in which the items of lists have
+ * their names.
+ */
 function locate({ schema }: Kind<unknown>, document: unknown, field: string): { readonly at: Path } | Missing {
   const isList = (at: Path): boolean => schemaAt(schema, [...at, 0]) !== undefined
   let at: Path = ['spec']
@@ -146,20 +156,20 @@ const missing = (message: string, name: string, names: readonly string[]): Missi
 const listed = (names: readonly string[]): string =>
   `${names.slice(0, MAX_LISTED).join(', ')}${names.length > MAX_LISTED ? ', ...' : ''}`
 
-/** A limit without a name goes by its figure. */
+/** Returns the name of an item of a list. A limit without a name is known by its figure. */
 function nameOf(item: unknown): string | undefined {
   const { figure, name = figure } = (item ?? {}) as { figure?: unknown; name?: unknown }
   return typeof name === 'string' ? name : undefined
 }
 
-/** A matrix holds `true` and `0.5` as text: the value as the schema of its field wants it. */
+/** Converts the value to the type that the schema of its field wants, because a matrix has `true` and `0.5` as text. */
 function fitting(schema: Kind<unknown>['schema'] | undefined, value: VariedValue): unknown {
   if (typeof value !== 'string' || schema?.safeParse(value).success) return value
   const plain = value === 'true' || value === 'false' ? value === 'true' : Number(value)
   return schema?.safeParse(plain).success ? plain : value
 }
 
-/** A copy with the value at that path; missing parents are added. */
+/** Returns a copy of the document with the value at that path. Missing parents are added. */
 function withValue(document: unknown, [part, ...rest]: Path, value: unknown): unknown {
   if (part === undefined) return value
   if (Array.isArray(document))

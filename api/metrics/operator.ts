@@ -1,5 +1,5 @@
-// Metrics of the operator, with the names of controller-runtime and client-go where these exist, so that their dashboards work.
-// Sources: controller-runtime pkg/internal/controller/metrics, pkg/metrics; client-go tools/metrics.
+// Metrics of the operator, with the names of controller-runtime and client-go where these exist, so that their
+// dashboards work. Sources: controller-runtime pkg/internal/controller/metrics, pkg/metrics; client-go tools/metrics.
 import type { MetricDefinitions } from '../../foundation/metrics/metric-definition.ts'
 
 // The buckets of controller-runtime and client-go.

@@ -1,5 +1,5 @@
-// Metrics of testnets and experiments as seen from outside. The operator serves them in a cluster, the supervisor on one machine,
-// where `namespace` is `local`.
+// Metrics of testnets and experiments as seen from outside. The operator serves them in a cluster, the supervisor on
+// one machine, where `namespace` is `local`.
 import type { MetricDefinitions } from '../../foundation/metrics/metric-definition.ts'
 
 const testnet = ['namespace', 'testnet'] as const

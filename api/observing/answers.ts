@@ -1,5 +1,6 @@
 // A client's whole answers about blocks, in the same form for every chain (ADR 13). A sidecar collects them, the runner
-// compares them, and the record keeps those that differ.
+// compares them, and the record keeps those that differ. A survey is the call in which the runner has a sidecar ask its
+// client about some blocks, and fetches the collected answers.
 
 import { z } from 'zod'
 import { truncated } from '../../foundation/text/truncated.ts'
@@ -16,9 +17,9 @@ const count = z.int().min(0)
 
 /** What a part of an answer is about. All answers with the same subject must be equal. */
 const subject = {
-  /** Such as `the receipt of 0x12ab…`. */
+  /** The subject in words, such as `the receipt of 0x12ab…`. */
   name: line,
-  /** The hash of the block. Absent where its height or the name identifies the subject. */
+  /** The hash of the block. It is absent where its height or the name identifies the subject. */
   block: line.optional(),
   height: count.optional(),
 }
@@ -35,25 +36,25 @@ const questionSchema = z.object({
   kind: line,
   /** Whether a node keeps the answer for as long as the block. It may drop a state or an index earlier. */
   isKept: z.boolean(),
-  /** It finds a transaction by its id, which a node promises only within `promises.indexDepth`. */
+  /** The question finds a transaction by its id, which a node promises only within `promises.indexDepth`. */
   isById: z.literal(true).optional(),
-  /** The file lists it, so it is a gap if no node answers it. */
+  /** The Testnet lists this question, so the verdict has a gap if no node answers it. */
   isListed: z.literal(true).optional(),
-  /** Absent if the node has answered. */
+  /** The error is absent if the node has answered. */
   error: line.optional(),
 })
 
 export const surveyRequestSchema = z.object({
   /** The blocks to ask about, by their heights on the node's chain. */
   heights: z.array(count).max(MAX_SURVEYED_BLOCKS),
-  /** The text that each call allows the node to collect. */
+  /** The most characters of answers that the node may collect after each call. */
   maxChars: count,
 })
 
 export const surveyResultSchema = z.object({
-  /** The same text for nodes that run the same program. */
+  /** This text is the same for nodes that run the same program. */
   build: line,
-  /** Without the blocks that the node lacked, or replaced while it was asked. */
+  /** The surveyed blocks. Those that the node lacked, or replaced during the survey, are left out. */
   blocks: z
     .array(z.object({ height: count, questions: z.array(questionSchema).max(MAX_LISTED) }))
     .max(MAX_SURVEYED_BLOCKS),
@@ -62,7 +63,7 @@ export const surveyResultSchema = z.object({
     z.object({
       ...subject,
       ...content,
-      /** If present, it is compared only with answers of the same scope. */
+      /** An answer with a scope is compared only with answers of the same scope. */
       scope: line.optional(),
     }),
   ),
@@ -70,7 +71,7 @@ export const surveyResultSchema = z.object({
   omitted: count,
 })
 
-/** `at`: when the runner received it, in milliseconds on the clock of the record. */
+/** One node's answer. `at` is when the runner received it, in milliseconds on the clock of the record. */
 const givenSchema = z.object({ ...content, node: line, build: line, at: z.number() })
 
 /** What the runner has learned from one call. */
@@ -81,7 +82,9 @@ export const answerCheckSchema = z.object({
   end: z.number(),
   /** The number of blocks that the node was asked about. */
   blocks: count,
-  /** The number of answers that agreed with an earlier one, that did not, and that were not compared for lack of room. */
+  /**
+   * The number of answers that agreed with an earlier one, that did not, and that were not compared for lack of room.
+   */
   agreed: count,
   differed: count.optional(),
   omitted: count.optional(),
@@ -94,14 +97,17 @@ export const answerCheckSchema = z.object({
     .array(z.object({ ...subject, first: givenSchema, second: givenSchema }))
     .max(MAX_LISTED)
     .optional(),
-  /** The outcomes of questions, without those that show nothing new. `depth` counts the blocks above the one in question. */
+  /**
+   * The outcomes of questions, without those that show nothing new. `depth` counts the blocks above the one in
+   * question.
+   */
   tries: z
     .array(questionSchema.extend({ height: count, depth: count, isRepeated: z.boolean() }))
     .max(MAX_LISTED)
     .optional(),
 })
 
-/** Stands for the error of a client that gives null for what it lacks. */
+/** This text stands for the error of a client that answers null for data that it lacks. */
 export const NULL_ANSWER = 'it answered null'
 
 const notKeptPatterns = [
@@ -110,7 +116,7 @@ const notKeptPatterns = [
   /prun|histor|missing trie node|failed to load state|out ?of ?range|no longer|(?<!service )unavailable|not available/i,
 ]
 
-/** Whether an error says that the node lacks this method, is set up without this data, or has dropped it. */
+/** Returns whether an error says that the node lacks this method, is set up without this data, or has dropped it. */
 export function saysNotKept(error: string): boolean {
   // The text of a crash may have the same words, such as "index out of range".
   if (/panic|runtime error/i.test(error)) return false

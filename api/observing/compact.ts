@@ -1,5 +1,5 @@
-// The compact forms of a node's answers and of link rows, with which one runner can follow a thousand nodes (ADR 29). Each says
-// exactly what the plain form says. With the header, a node answers:
+// The compact forms of a node's answers and of link rules, with which one runner can follow a thousand nodes (ADR 29).
+// Each says exactly what the plain form says. With the header, a node answers:
 //
 //   GET /status       packed (foundation/text/packed-text.ts). A long list of `validators.members` or `consensus.missing` is
 //                     replaced by its digest, and GET /v1/lists/DIGEST returns it.
@@ -11,7 +11,7 @@ import { z } from 'zod'
 import type { LinkClass } from '../control/link.ts'
 
 export const COMPACT_HEADER = 'trellis-compact'
-/** A list with up to so many items is sent as it is. */
+/** A list with at most this many items is sent as it is. */
 export const MAX_SHORT_LIST = 16
 
 const endsAt = z.int().positive()
@@ -22,7 +22,10 @@ export const packedRowSchema = z.strictObject({
   endsAt,
   /** The JSON of `withoutPeerIds`, packed. */
   packed: z.string(),
-  /** The digest of `peerIdsText`. The node fills in the ids that it knows, and refuses the row unless they have this digest. */
+  /**
+   * The digest of `peerIdsText`. The node fills in the ids that it knows, and refuses the row unless they have this
+   * digest.
+   */
   peerIds: z.string(),
 })
 export type PackedRow = z.infer<typeof packedRowSchema>
@@ -30,7 +33,10 @@ export type PackedRow = z.infer<typeof packedRowSchema>
 const texts = z.array(z.string())
 export const namedClassesSchema = z.array(z.looseObject({ names: texts, hosts: texts }))
 
-/** Returns whether classes are long enough to be packed. One that cuts a process off has a port, and is short. */
+/**
+ * Returns whether the classes are long enough to be packed. A class that cuts off a process has a port, and is never
+ * packed.
+ */
 export function isWorthPacking(classes: readonly LinkClass[]): boolean {
   const peers = classes.flatMap(each => each.peers)
   return peers.length > MAX_SHORT_LIST && peers.every(({ port }) => port === undefined)
@@ -44,5 +50,6 @@ export const withoutPeerIds = (classes: readonly LinkClass[]): z.infer<typeof na
     hosts: peers.map(({ host }) => host),
   }))
 
+/** Returns the peer ids of the classes as one text, of which `PackedRow.peerIds` is the digest. */
 export const peerIdsText = (classes: readonly { readonly peers: readonly { readonly peerId: string }[] }[]): string =>
   classes.map(({ peers }) => peers.map(({ peerId }) => peerId).join()).join(' ')

@@ -2,16 +2,19 @@
 import { z } from 'zod'
 import { lifePhases } from './life-phases.ts'
 
-/** The different executable files of one node or run that Trellis looks into. */
+/** Trellis looks into at most this many different executable files of one node or run. */
 export const MAX_COVERED_PROGRAMS = 16
-/** A program of half a million lines takes a quarter of this. */
+/** The largest coverage that is accepted. A program of half a million lines takes a quarter of this. */
 export const MAX_COVERAGE_BYTES = 64 * 1_024 * 1_024
 const MAX_FILES = 50_000
 const MAX_LINES_OF_FILE = 200_000
 export const MAX_FUNCTION_NAME_CHARS = 1_024
 
 export const NEVER_RAN = -1
-/** When code first ran, counted from the start of the faults: 0 if it ran before them, and NEVER_RAN. */
+/**
+ * When the code first ran, counted from the start of the faults. It is 0 if the code ran before them, and NEVER_RAN if
+ * it did not run.
+ */
 const ranAfterMs = z.int().min(NEVER_RAN)
 const text = z.string().max(4_096)
 
@@ -21,7 +24,7 @@ const functionCoverageSchema = z.object({
   ranAfterMs,
   /** The phases of a node's life in which it ran. */
   during: z.array(z.enum(lifePhases)).max(lifePhases.length),
-  /** Present if a running node calls it every few blocks. */
+  /** This field is present if a running node calls the function every few blocks. */
   isRegular: z.literal(true).optional(),
 })
 
@@ -35,7 +38,7 @@ const fileCoverageSchema = z.object({
 })
 
 const programCoverageSchema = z.object({
-  /** The same for copies of one file, so their lines and functions are in the same order. */
+  /** The id is the same for copies of one file, so their lines and functions are in the same order. */
   id: text,
   name: text,
   /** With `function`, a function has only its first line. */
@@ -107,7 +110,10 @@ function countsOf(files: readonly FileCoverage[]): CoverageCounts {
   }
 }
 
-/** Returns the name of the file's package for people. A package of the main module of a Go program has only its path in that. */
+/**
+ * Returns the name of the file's package for people. A package of the main module of a Go program has only its path in
+ * that.
+ */
 function packageNameOf({ path, package: name }: FileCoverage): string {
   const folder = path.slice(0, Math.max(0, path.lastIndexOf('/')))
   return name.endsWith(`/${folder}`) ? folder : name

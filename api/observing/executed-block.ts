@@ -1,4 +1,5 @@
-// What a node made of a block, in the same form for every chain. The runner asks for it once nodes seem to disagree (ADR 13).
+// What a node made of a block, in the same form for every chain. The runner asks for it once nodes seem to disagree
+// (ADR 13).
 
 import { z } from 'zod'
 import { MAX_HASH_CHARS } from '../values/hash.ts'
@@ -20,9 +21,12 @@ const fields = z.record(text, text)
 export const executedBlockSchema = z.object({
   hash,
   height: z.int().min(0),
-  /** The node holds the block to be invalid. */
+  /** The node considers the block invalid. */
   isRefused: z.literal(true).optional(),
-  /** The root of the state after it. This and the rest are absent where the node does not tell. */
+  /**
+   * The root of the state after the block. This field and the following ones are absent if the node does not report
+   * them.
+   */
   root: hash.optional(),
   /** The root of each part of that state. */
   stores: z.record(text, hash).optional(),
@@ -36,6 +40,6 @@ export const executedBlockSchema = z.object({
 export type ExecutedBlock = z.infer<typeof executedBlockSchema>
 export type ExecutedFields = z.infer<typeof fields>
 
-/** Without a height, it asks for the last block that the node has executed or refused. */
+/** A request without a height asks for the last block that the node has executed or refused. */
 export const executedRequestSchema = z.object({ height: z.int().min(1).optional() })
 export type ExecutedRequest = z.infer<typeof executedRequestSchema>

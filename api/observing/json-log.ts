@@ -4,7 +4,7 @@
 import { z } from 'zod'
 import { tryParseJson } from '../../foundation/json/json.ts'
 
-/** The most important first. */
+/** The most severe level comes first. */
 export const logLevels = ['error', 'warn', 'info', 'debug'] as const
 export type LogLevel = (typeof logLevels)[number]
 
@@ -13,11 +13,11 @@ const head = z.object({ time: z.iso.datetime(), level: z.enum(logLevels), msg: z
 export type LogHead = z.infer<typeof head>
 const wholeLine = z.looseObject(head.shape)
 
-/** True for names that events cannot use for their own fields. */
+/** Returns whether every line has a field of this name, so that an event cannot use it for one of its own. */
 export const isHeadField = (name: string): name is keyof LogHead => Object.hasOwn(head.shape, name)
 
 export interface JsonLogLine {
-  /** Milliseconds since the epoch. */
+  /** When the line was written, in milliseconds since the epoch. */
   readonly at: number
   readonly level: LogLevel
   readonly message: string
@@ -25,7 +25,7 @@ export interface JsonLogLine {
   readonly fields: Readonly<Record<string, unknown>>
 }
 
-/** Undefined for other text, for example a stack trace. */
+/** Parses a line of a log. Returns undefined for other text, such as a stack trace. */
 export function readJsonLogLine(text: string): JsonLogLine | undefined {
   const { success, data } = wholeLine.safeParse(tryParseJson(text))
   if (!success) return undefined
@@ -33,7 +33,10 @@ export function readJsonLogLine(text: string): JsonLogLine | undefined {
   return { at: Date.parse(time), level, message: msg, fields }
 }
 
-/** Why a process ended, as far as its log says: the last error, else the last line. Undefined when there is no line. */
+/**
+ * Returns why a process ended, as far as its log says: the last error, or else the last line. Returns undefined if
+ * there is no line.
+ */
 export function lastWords(lines: readonly string[]): string | undefined {
   const error = lines.findLast(line => readJsonLogLine(line)?.level === 'error')
   const text = error ?? lines.at(-1)

@@ -1,5 +1,5 @@
 // The phases in the life of a client's process. Small programs import this, so it loads no schemas.
 
-/** They are in the order of native/base/node.h. */
+/** The phases are in the same order as in native/base/node.h. */
 export const lifePhases = ['start', 'catch-up', 'run', 'stop'] as const
 export type LifePhase = (typeof lifePhases)[number]

@@ -1,13 +1,17 @@
-// A line of a node's log, in the one form in which all three worlds deliver it, and as text: `TIME SOURCE TEXT`. Pure.
+// A line of a node's log, in the one form in which all three worlds deliver it, and as text: `TIME SOURCE TEXT`. The
+// code is pure.
 import { type JsonLogLine, readJsonLogLine } from './json-log.ts'
 
 export interface LogLine {
   /** When it was written, in milliseconds on the clock of the run's record. */
   readonly at: number
   readonly node: string
-  /** `client`: the program under test wrote it, which may be our own node. `trellis`: its sidecar or supervisor did. */
+  /**
+   * `client` means that the program under test wrote the line, which may be the built-in node. `trellis` means that its
+   * sidecar or supervisor did.
+   */
   readonly source: 'client' | 'trellis'
-  /** Without the line break and without colour codes. */
+  /** The text has no line break and no colour codes. */
   readonly text: string
 }
 
@@ -30,13 +34,13 @@ export const formatLog = (lines: readonly Omit<LogLine, 'node'>[]): string =>
 export const printable = (text: string): string =>
   text.search(CONTROL) < 0 ? text : text.replace(ESCAPE, '').replace(CONTROL, ' ')
 
-/** Says at the end of a line how much of it is missing. */
+/** Appends a note that says how many characters of the line were cut, if any were. */
 export const withCutNote = (text: string, cutChars: number): string =>
   cutChars > 0 ? `${text}… [${cutChars} more characters were cut]` : text
 
 /** How to read the lines without a stamp, which the node's own process writes. */
 interface UnstampedLines {
-  /** `client` for our own node, and `trellis` for a sidecar. */
+  /** The source is `client` for the built-in node, and `trellis` for a sidecar. */
   readonly source: LogLine['source']
   /** The time of the last write to the log. */
   readonly endAt: number
@@ -67,13 +71,18 @@ export function parseLog(file: string, node: string, own: UnstampedLines = { sou
   return lines.reverse()
 }
 
-/** Our own node logs when a fault begins and ends, as a sidecar does for a client. Such a line is not of the program under test. */
+/**
+ * Returns whether the line says that a fault began or ended. The built-in node logs such lines, as a sidecar does for a
+ * client, but they do not count as output of the program under test.
+ */
 export const isAboutFaults = ({ message }: JsonLogLine): boolean => message === 'faults'
 
 const shortened = (text: string): string =>
   withCutNote(text.slice(0, MAX_LOG_LINE_CHARS), text.length - MAX_LOG_LINE_CHARS)
 
-/** Returns one of our JSON lines as text, without its time and node: `WARN peer lost peer=miner-1 reason="no answer"`. */
+/**
+ * Returns one of our JSON lines as text, without its time and node: `WARN peer lost peer=miner-1 reason="no answer"`.
+ */
 export function jsonLogText({ level, message, fields: { node: _, ...fields } }: JsonLogLine): string {
   const values = Object.entries(fields).map(
     ([name, value]) =>
@@ -82,7 +91,9 @@ export function jsonLogText({ level, message, fields: { node: _, ...fields } }: 
   return `${level.toUpperCase()} ${message}${values.join('')}`
 }
 
-/** Returns lines of a log file as the node's processes wrote them: without stamps, and without those of the supervisor. */
+/**
+ * Returns lines of a log file as the node's processes wrote them: without stamps, and without those of the supervisor.
+ */
 export const asWritten = (lines: readonly string[]): string[] =>
   lines.flatMap(line => (STAMP.exec(line)?.[2] === 'trellis' ? [] : line.replace(STAMP, '')))
 

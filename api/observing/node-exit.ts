@@ -1,6 +1,9 @@
-// The end of a process of a node: who asked for it, which signals it got, how long it took, and its last words.
+// Describes the exit of a node's process: who asked for it, which signals it got, how long it took, and its last words.
+// The last words are the lines of its output that say why it ended.
+
 import { z } from 'zod'
 import { endText, withoutUsage } from '../../foundation/process/process-end.ts'
+import { required } from '../../foundation/required.ts'
 import { span } from '../../foundation/text/format.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
 import { lastWords, readJsonLogLine } from './json-log.ts'
@@ -13,47 +16,73 @@ const CLEAN_ENDS = new Set([0, 130, 143, 'SIGINT', 'SIGTERM'])
 export const stopSignals = ['SIGTERM', 'SIGINT', 'SIGQUIT', 'SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const
 
 export const exitSchema = z.object({
-  /** Milliseconds since the epoch. */
+  /** When the process ended, in milliseconds since the epoch. */
   at: z.number().min(0),
-  /** Its name in `exec.processes`; absent for the main process unless it ended alone, and for all processes of the node together. */
+  /**
+   * The name of the process in `exec.processes`. It is absent for all processes of the node together, and for the main
+   * process unless that ended alone.
+   */
   process: z.string().max(63).optional(),
-  /** Absent when nobody asked Trellis for the end. */
+  /** Who asked Trellis to end the process. It is absent if the exit was not requested. */
   askedBy: z.enum(['experiment', 'user', 'trellis']).optional(),
-  /** It ended by itself while a fault kept another process of its node from it. The sidecar starts it again. */
+  /**
+   * The process ended by itself while a fault kept it from reaching another process of its node. The sidecar starts it
+   * again.
+   */
   isConsequence: z.literal(true).optional(),
   /** A client was ended because its sidecar or its tracer had failed. */
   isDefect: z.literal(true).optional(),
-  /** It was killed for memory, but not under its own limit, so its end is an interruption (out-of-memory.ts). */
+  /**
+   * The process was killed for memory, but not under its own limit, so its end is an interruption
+   * (api/control/out-of-memory.ts).
+   */
   isOfMachine: z.literal(true).optional(),
   /** The signals that Trellis sent to it, in order. */
   sent: z
     .array(z.enum([...stopSignals, 'SIGKILL']))
     .max(2)
     .optional(),
-  /** The time since the first of them, in milliseconds. */
+  /** The time from the first of those signals until the exit, in milliseconds. */
   tookMs: z.number().min(0).optional(),
-  /** The exit code of the client, where a sidecar runs one; null when a signal ended it or it could not be started. */
+  /**
+   * The exit code of the client, where a sidecar runs one. The field is null when a signal ended it or it could not be
+   * started.
+   */
   code: z.int().nullable(),
-  /** Present when `exec.cleanExitCodes` lists the code, or the code is 1 and the client had not answered yet. */
+  /**
+   * This field is present when `exec.cleanExitCodes` lists the code, or the code is 1 and the client had not answered
+   * yet.
+   */
   hasCleanCode: z.literal(true).optional(),
   /** The signal that ended it. */
   signal: z.string().max(16).optional(),
-  /** Continues a sentence that begins with the node: `ended with exit code 2: panic: wrong app hash`. */
+  /**
+   * The reason continues a sentence that begins with the node's name, as in `ended with exit code 2: panic: wrong app
+   * hash`.
+   */
   reason: z.string().overwrite(all => truncated(all, MAX_REASON_CHARS)),
   /** The last lines that it wrote. */
   output: z.string().max(MAX_OUTPUT.chars).optional(),
 })
 export type ProcessExit = z.infer<typeof exitSchema>
 
-/** Tells whether a process ended without a request, or failed in a shutdown: it ended with an error, or had to be killed. */
+/**
+ * Tells whether a process ended without a request, or failed in a shutdown: it ended with an error, or had to be
+ * killed.
+ */
 export const isCrash = (exit: ProcessExit): boolean =>
   (exit.askedBy === undefined && !exit.isConsequence) || hasFailedToStop(exit)
 
-/** LeakSanitizer replaces the exit code of a traced process, so nobody knows whether its shutdown was clean. */
+/**
+ * Returns whether LeakSanitizer has replaced the exit code of a traced process. It is then unknown whether the shutdown
+ * was clean.
+ */
 export const isMaskedByLeakCheck = ({ askedBy, sent, output = '' }: ProcessExit): boolean =>
   askedBy !== undefined && !sent?.includes('SIGKILL') && output.includes('LeakSanitizer does not work under ptrace')
 
-/** Returns the signal that asked the process to shut down; undefined when it was only killed, or got no signal. */
+/**
+ * Returns the signal that asked the process to shut down. Returns undefined when it was only killed, or got no signal.
+ */
 export const stopSignalOf = ({ sent }: Pick<ProcessExit, 'sent'>) => sent?.find(signal => signal !== 'SIGKILL')
 
 function hasFailedToStop({ sent = [], code, signal, hasCleanCode }: Omit<ProcessExit, 'reason'>): boolean {
@@ -82,11 +111,11 @@ export function describeExit({ output, words = output, limit, sent = [], tookMs 
   const facts = { ...end, signal: end.signal ?? undefined, ...(sent.length > 0 && { sent, tookMs }) }
   const how = endText(end.code, end.signal, sent.length === 0 || hasFailedToStop(facts) ? words : '')
   const asked = stopSignalOf({ sent })
-  const story = !asked
-    ? how
-    : sent.includes('SIGKILL')
-      ? `still ran ${span(tookMs)} after ${asked}${limit ? ` (\`${limit}\`)` : ''}, and ${endText(null, 'SIGKILL', words)}`
-      : `got ${asked}, and ${span(tookMs)} later ${how}`
+  let story = how
+  if (asked && sent.includes('SIGKILL')) {
+    const limitNote = limit ? ` (\`${limit}\`)` : ''
+    story = `still ran ${span(tookMs)} after ${asked}${limitNote}, and ${endText(null, 'SIGKILL', words)}`
+  } else if (asked) story = `got ${asked}, and ${span(tookMs)} later ${how}`
   const last = withoutUsage(output.trimEnd().split('\n')).slice(-MAX_OUTPUT.lines).join('\n').slice(-MAX_OUTPUT.chars)
   const reason = truncated(`${end.process ? `process ${end.process} ` : ''}${story}`, MAX_REASON_CHARS)
   return { ...facts, reason, ...(last !== '' && { output: last.toWellFormed() }) }
@@ -111,7 +140,7 @@ export const signalsOf = (request: EndRequest | undefined, endedAt: number) =>
 export const clientReportSchema = z.object({ error: z.string().optional(), exits: z.array(exitSchema) })
 export type ClientReport = z.infer<typeof clientReportSchema>
 
-/** The reason of a crash is searched in this many last lines of the log. */
+/** The reason for a crash is looked for in this many last lines of the log. */
 export const LAST_WORDS_LINES = 50
 
 /** Returns the line in the log of a node that has ended. */
@@ -134,11 +163,13 @@ export function readExits(
   const output = lines.join('\n')
   const isExplained = logged.some(({ level }) => level === 'error') || readJsonLogLine(lines.at(-1) ?? '') !== undefined
   // A process that was killed had no time to say why, and its last error is about something else.
-  const words = end.signal ? '' : isExplained ? lastWords(lines)!.split('\n')[0]! : output
+  let words = output
+  if (end.signal) words = ''
+  else if (isExplained) words = required(lastWords(lines), 'the last words of the log').replace(/\n.*/s, '')
   return [{ ...asked, ...describeExit({ ...end, ...signalsOf(request, end.at), output, words }) }]
 }
 
-/** Kubernetes gives a pod as long. */
+/** The default time for a clean shutdown. Kubernetes gives a pod the same time. */
 export const USUAL_STOP_TIMEOUT_MS = 30_000
 
 /** Tells whether a program has ended, and nothing has ever stopped it. */

@@ -1,5 +1,5 @@
-// What a node reports: the types of GET /status, GET /v1/peers and the events of GET /v1/events. runtime/http produces them; the
-// supervisor, the operator, the chaos runner and the dashboard read them.
+// What a node reports: the types of GET /status, GET /v1/peers and the events of GET /v1/events. runtime/http produces
+// them; the testnet supervisor, the operator, the chaos runner and the dashboard read them.
 
 import type { ChainParameters } from '../access.ts'
 import type { Alarm, AssertionEvent } from '../client/alarm.ts'
@@ -9,26 +9,31 @@ import type { ProcessExit } from './node-exit.ts'
 /** The most ports of a client, and so of `closedPorts`. */
 export const MAX_CLIENT_PORTS = 64
 
-/** Marks an event of a block that nobody saw arrive. Its `receivedAt` is when the client was asked. */
+/**
+ * This sender marks the event of a block whose arrival was not observed. Its `receivedAt` is when the client was asked.
+ */
 export const UNSEEN = 'unseen'
 /** The sender in events of a client, which does not say which peer sent a block. */
 export const UNKNOWN_SENDER = 'unknown'
 
-/** How a node measures `lagMs`: a timer fires every `tickMs`, and a status shows the latest one of the last `shownMs`. */
+/**
+ * A node measures `lagMs` with a timer that fires every `tickMs`. A status shows the largest delay of that timer in the
+ * last `shownMs`.
+ */
 export const lateness = { tickMs: 500, shownMs: 5_000 } as const
 
 export interface BlockRef {
-  /** As the client writes it; 64 lowercase hex digits on Trellis' own chain. */
+  /** The hash is as the client writes it. On Trellis' own chain it has 64 lowercase hex digits. */
   readonly hash: string
   readonly height: number
 }
 
 export interface HeadRef extends BlockRef {
-  /** Producer's clock without the jumps of the time, milliseconds since the epoch. */
+  /** The producer's clock without the jumps of the time, in milliseconds since the epoch. */
   readonly timestamp: number
-  /** Validator public key, hex. */
+  /** The public key of the validator, in hex. */
   readonly producer: string
-  /** Cumulative work from genesis, decimal. */
+  /** The cumulative work since the genesis, as a decimal number. */
   readonly work: string
 }
 
@@ -44,7 +49,7 @@ export interface NodeStatus {
   readonly stack: string
   readonly peerId: string
   readonly pid: number
-  /** Milliseconds since the epoch, the node's clock. */
+  /** When the node started by its own clock, in milliseconds since the epoch. */
   readonly startedAt: number
   /** The node's clock without the jumps of the time; a clock fault skews it. */
   readonly now: number
@@ -55,38 +60,50 @@ export interface NodeStatus {
   /** The main chain's last blocks, newest first, at most 64: two nodes agree at the newest height they both list. */
   readonly recent: readonly BlockRef[]
   readonly sync: { readonly state: 'idle' | 'syncing'; readonly target: number }
-  /** Absent when they are unknown: a client that reports none may have peers over UDP. */
+  /** The counts are absent when they are unknown. A client that reports no peers may still have some over UDP. */
   readonly peers?: { readonly inbound: number; readonly outbound: number }
   /** Mesh size by topic. */
   readonly mesh: Readonly<Record<string, number>>
   readonly pool: { readonly count: number; readonly bytes: number }
   readonly reorgs: { readonly count: number; readonly deepest: number }
-  /** Largest delay of the event loop in the last seconds, milliseconds; absent when the node does not measure it. */
+  /** The largest delay of the event loop in the last seconds. It is absent if the node does not measure it. */
   readonly lagMs?: number
-  /** How long ago the chain was like this; absent when that is now. A sidecar asks some clients only every second. */
+  /**
+   * The age of this view of the chain, because a sidecar asks some clients only every second. It is absent if the view
+   * is current.
+   */
   readonly ageMs?: number
-  /** The node suspects a partition, from the blocks it sees and the peers it lost; absent when it does not watch for one. */
+  /**
+   * The node suspects a partition, from the blocks it sees and the peers it lost. The field is absent when it does not
+   * watch for one.
+   */
   readonly partitionSuspected?: boolean
   /** Why the newest attempt to connect to a peer failed, while the node has no peers. */
   readonly dialFailure?: string
-  /** Why the node can no longer store data; it is inactive until it is restarted. Absent while it can. */
+  /** Why the node can no longer store data; it is inactive until it is restarted. It is absent while it can. */
   readonly storeFailure?: string
   /** Why a client that runs and answers does not work. The node is then not ready. */
   readonly problem?: string
   /** Names of the ports of a client's endpoints at which nothing listens. */
   readonly closedPorts?: readonly string[]
   readonly parameters?: ChainParameters
-  /** The root of the state that the node has computed after a block, usually its head; absent when it reports none. */
+  /**
+   * The root of the state that the node has computed after a block, usually its head. The field is absent when it
+   * reports none.
+   */
   readonly state?: BlockRef & { readonly root: string }
-  /** What a client had when it first answered. Its event `start` says whether its peers were held back until then. */
+  /**
+   * The blocks that a client had when it first answered. Its event `start` says whether its peers were held back until
+   * then.
+   */
   readonly startedWith?: { readonly head: BlockRef; readonly finalized: BlockRef }
-  /** Only clients whose validators can change report it. */
+  /** Only clients whose validators can change report the set. */
   readonly validators?: ValidatorSet
-  /** Only some clients report it, and only while their head stands still. */
+  /** Only some clients report the round, and only while their head stands still. */
   readonly consensus?: ConsensusRound
-  /** Only a node behind NAT reports it. */
+  /** Only a node behind NAT reports these counters. */
   readonly nat?: NatCounters
-  /** Only from a node with a client, while a clock fault is in force. */
+  /** Only a node with a client reports these counts, and only while a clock fault is in force. */
   readonly timestamps?: TimestampCounts
   /** The jumps of the testnet's time that the node knows of. This and `jumped` are absent without any. */
   readonly timeJumps?: readonly TimeJump[]
@@ -97,15 +114,21 @@ export interface NodeStatus {
 interface JumpEvidence {
   /** How far the clocks of all its processes are known to be ahead. */
   readonly aheadMs: number
-  /** The chain's time at which its head was made, as that block states it; absent where blocks do not. */
+  /** The chain's time at which its head was made, as that block states it. The field is absent where blocks do not. */
   readonly headTime?: number | undefined
 }
 
-/** The timestamps of a client that showed the offset of its clock faults, and those that showed the true time, since that offset began. */
+/**
+ * The timestamps of a client that showed the offset of its clock faults, and those that showed the true time, since
+ * that offset began.
+ */
 export interface TimestampCounts {
   readonly skewed: number
   readonly unskewed: number
-  /** Whether the tracer has given that offset to all of the client's processes; absent until it has been asked. */
+  /**
+   * Whether the tracer has given that offset to all of the client's processes. The field is absent until it has been
+   * asked.
+   */
   readonly patched?: boolean | undefined
 }
 
@@ -113,7 +136,7 @@ export interface TimestampCounts {
 export interface ValidatorSet {
   /** The first height that they are known to sign. It may be one above the head. */
   readonly fromHeight: number
-  /** `key`: the public key, hex, or the name of a validator that is not one of the testnet. */
+  /** `key` is the public key in hex, or the name of a validator that does not belong to the testnet. */
   readonly members: readonly { readonly key: string; readonly weight: number }[]
 }
 
@@ -121,11 +144,14 @@ export interface ValidatorSet {
 export interface ConsensusRound {
   readonly height: number
   readonly round: number
-  /** In the client's own words, such as `prevote`. */
+  /** The step in the client's own words, such as `prevote`. */
   readonly step?: string | undefined
   /** The kind of message that the node waits for. Default: `vote`. */
   readonly awaits?: string | undefined
-  /** The validators from which it has no such message, by node name. Others than the testnet's are as the client writes them. */
+  /**
+   * The node names of the validators from which no such message has come. Validators outside the testnet are named as
+   * the client writes them.
+   */
   readonly missing?: readonly string[] | undefined
 }
 
@@ -146,7 +172,7 @@ export interface PeerStatus {
   readonly latencyMs: number | null
   readonly connectedAt: number
   readonly head: BlockRef | null
-  /** Present when the peer has announced that it is behind NAT. */
+  /** This field is present when the peer has announced that it is behind NAT. */
   readonly reachable?: false
 }
 
@@ -154,22 +180,31 @@ export interface PeerStatus {
 export interface ValidatorReports {
   /** The validators whose signature of the block the node does not have, where blocks have such signatures. */
   readonly unsigned?: readonly string[]
-  /** The same in a large testnet, as hex digits with a bit for each validator of the genesis (signers.ts). */
+  /**
+   * In a large testnet this replaces `unsigned`. Its hex digits have a bit for each validator of the genesis
+   * (signers.ts).
+   */
   readonly unsignedBits?: string
   /** The empty slots between the block and its parent, as far as the node knows their proposers. */
   readonly missed?: readonly MissedSlot[]
-  /** The participation in an earlier epoch, for which this is the first block that can take no more votes. */
+  /**
+   * The participation in an earlier epoch. It is reported with the first block that can no longer include votes for
+   * that epoch.
+   */
   readonly participation?: Participation
   /** Whose turn it is after this block, where validators take turns. */
   readonly nextProposer?: string
-  /** Present when the validator set changes with this block, or with the next one where the chain announces that. */
+  /**
+   * This field is present when the validator set changes with this block, or with the next one where the chain
+   * announces that.
+   */
   readonly changesValidators?: true
-  /** Present when the block names no producer at all, not even one that the testnet does not know. */
+  /** This field is present when the block names no producer at all, not even one that the testnet does not know. */
   readonly isAnonymous?: true
 }
 
 export interface MissedSlot {
-  /** When it began, milliseconds since the epoch. */
+  /** When the slot began, in milliseconds since the epoch. */
   readonly at: number
   readonly producer: string
 }
@@ -180,7 +215,7 @@ export interface Participation {
   readonly beganAt: number
   /** The share of the stake, from 0 to 1. */
   readonly share: number
-  /** The validators without any vote; absent when it is not known which node has which keys. */
+  /** The validators without any vote. The field is absent when it is not known which node has which keys. */
   readonly absent?: readonly string[]
 }
 
@@ -192,13 +227,13 @@ export interface ClientStart {
   readonly data: 'none' | 'kept' | 'wiped'
   /** The paths that the wipe has kept. */
   readonly kept?: readonly string[]
-  /** The block that it was configured to trust for a state sync. */
+  /** The block that the client was configured to trust for a state sync. */
   readonly trusted?: BlockRef
   /** The files that a `restart` has changed before this start, and the commands that it has run. */
   readonly maintained?: { readonly files: readonly string[]; readonly commands: readonly string[] }
   /** The newest block that `exec.stored` found in its data before this start, or why that command failed. */
   readonly stored?: { readonly height?: number; readonly hash?: string | undefined; readonly problem?: string }
-  /** How long traffic with its peers had to wait. */
+  /** How long the client's traffic with its peers was held back. */
   readonly heldMs: number
   /** The hold ended at its limit or was not possible, so the client may have synced before its first answer. */
   readonly ranOut: boolean
@@ -206,10 +241,13 @@ export interface ClientStart {
   readonly nice?: number
 }
 
-/** Why a node refuses a peer that has misbehaved: it has banned it, or its score is too low. Only disconnections have one. */
+/**
+ * Why a node refuses a peer that has misbehaved: it has banned the peer, or the peer's score is too low. Only the event
+ * of a disconnection has a penalty.
+ */
 export type PeerPenalty = 'ban' | 'score'
 
-/** One line of /v1/events and of the node's event log. `at` is the node's clock, milliseconds since the epoch. */
+/** One line of /v1/events and of the node's event log. `at` is the node's clock, in milliseconds since the epoch. */
 export type NodeEvent = { readonly at: number } & (
   | {
       readonly kind: 'head'
@@ -279,13 +317,16 @@ export type NodeEvent = { readonly at: number } & (
       readonly name: string
       readonly change: 'killed' | 'stopped' | 'started' | 'paused' | 'resumed'
     }
-  /** A failpoint holds the client. `where` continues the words "it was held", and `height` is that of its last known head. */
+  /**
+   * A failpoint holds the client. `where` continues the words "it was held", and `height` is that of its last known
+   * head.
+   */
   | {
       readonly kind: 'failpoint'
       readonly id: string
       readonly where: string
       readonly height: number
-      /** Present when it holds only one thread: the time at which that continues by itself. */
+      /** If the failpoint holds only one thread, this is the time at which the thread continues by itself. */
       readonly threadUntil?: number | undefined
     }
   /** A thread that this failpoint has held continues. */
@@ -299,8 +340,8 @@ export type NodeEvent = { readonly at: number } & (
 export type NodeEventKind = NodeEvent['kind']
 
 /**
- * What one link row did to the traffic with one peer in one direction; GET /v1/faults on the administration port lists
- * them. A row counts each byte it acted on once. With a drop and a delay on one link, the drop counts the bytes as held, and
+ * What one link rule did to the traffic with one peer in one direction; GET /v1/faults on the administration port lists
+ * them. A rule counts each byte it acted on once. With a drop and a delay on one link, the drop counts the bytes as held, and
  * the delay counts them when they are sent after the drop. Two drops on one link both count what they hold.
  *
  * The rules of a net agent count the same way, except that a packet that TCP sends again counts again.
@@ -308,13 +349,16 @@ export type NodeEventKind = NodeEvent['kind']
 export interface LinkCounters {
   readonly peer: string
   readonly direction: 'in' | 'out'
-  /** Held by a row that blocks everything: a drop, or a loss of 100 %. */
+  /** The bytes that were held by a rule that blocks everything, which is a drop or a loss of 100 %. */
   readonly heldBytes: number
-  /** Under any other row: delayed, limited, or exposed to loss or corruption. A stream is delayed by a lost packet, too. */
+  /**
+   * The bytes that any other rule delayed, limited, or exposed to loss or corruption. A lost packet delays a stream
+   * too.
+   */
   readonly delayedBytes: number
-  /** Bytes that passed although the row drops: 0 when the fault works. */
+  /** The bytes that passed although the rule drops them. This is 0 when the fault works. */
   readonly leakedBytes: number
-  /** Packets lost by a lossy link; absent when they are not counted, as for streams. */
+  /** Packets lost by a lossy link. The field is absent when they are not counted, as for streams. */
   readonly lostPackets?: number
 }
 
@@ -322,12 +366,12 @@ export interface FaultStatus {
   readonly id: string
   readonly endsAt: number
   readonly links: readonly LinkCounters[]
-  /** Why the row has not done what it says for all of its time; its counters then prove nothing. */
+  /** Why the rule was not applied for all of its time. Its counters then prove nothing. */
   readonly failure?: string
 }
 
 /** The `pid` of a node that Trellis did not start. */
 export const UNKNOWN_PID = 0
 
-/** Whether the error of a query says that the client limits the rate of requests. */
+/** Returns whether the error of a query says that the client limits the rate of requests. */
 export const isRateLimit = (error: string): boolean => error.includes('answered HTTP 429')

@@ -1,9 +1,11 @@
-// Reads what a node answers and streams (api/observing/observation.ts). A node may run any image, so every answer is checked and its
-// size is bounded. Unknown fields are dropped, but events keep theirs: a newer node may report more. Log lines: json-log.ts.
+// Reads what a node answers and streams (api/observing/observation.ts). A node may run any image, so every answer is
+// checked and its size is bounded. Unknown fields are dropped, but events keep theirs: a newer node may report more.
+// Log lines: json-log.ts.
 
 import { z } from 'zod'
 import { compileLazily } from '../../foundation/json/compiled-schema.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
+import { required } from '../../foundation/required.ts'
 import { timeJumpsSchema } from '../control/time-jumps.ts'
 import { MAX_HASH_CHARS } from '../values/hash.ts'
 import {
@@ -16,10 +18,10 @@ import {
 } from './observation.ts'
 
 export const MAX_STATUS_BLOCKS = 1_024
-/** Topics of a mesh that are kept. */
+/** The mesh sizes of this many topics are kept. */
 const MAX_TOPICS = 16
 export const MAX_PARAMETERS = 16
-/** A status with a longer one is refused. */
+/** A status with a longer parameter is refused. */
 export const MAX_PARAMETER_CHARS = 256
 const MAX_PEERS = 2_000
 
@@ -98,15 +100,18 @@ const compiledStatusSchema = compileLazily(nodeStatusSchema)
 
 export const MAX_STATUS_BYTES = 256 * 1_024
 
-/** The body of GET /status. @throws Error that says in a few words what is wrong with it */
+/**
+ * Parses the body of GET /status.
+ * @throws Error that says in a few words what is wrong with the body.
+ */
 export const readNodeStatus = (body: string): NodeStatus => checkedNodeStatus(tryParseJson(body))
 
-/** The same for a body that is parsed already. */
+/** Checks a body of GET /status that is already parsed as JSON. It throws as `readNodeStatus` does. */
 export function checkedNodeStatus(value: unknown): NodeStatus {
   if (value === undefined) throw new Error('its status is not JSON')
   const { data, error } = compiledStatusSchema().safeParse(value)
   if (data) return data
-  const { path, message } = error.issues[0]!
+  const { path, message } = required(error.issues[0], 'the first issue of a status')
   throw new Error(`its status is invalid: ${path.join('.') || 'body'}: ${message}`.slice(0, 256))
 }
 
@@ -123,7 +128,10 @@ const peerSchema = z.object({
 })
 const peersSchema = z.object({ peers: z.array(peerSchema).max(MAX_PEERS) })
 
-/** The body of GET /v1/peers. @throws Error when it is not a list of peers */
+/**
+ * Parses the body of GET /v1/peers.
+ * @throws Error if the body is not a list of peers.
+ */
 export function readPeers(body: string): PeerStatus[] {
   const value = tryParseJson(body)
   if (value === undefined) throw new Error('its answer is not JSON')
@@ -159,10 +167,13 @@ const eventFields: { readonly [Kind in NodeEventKind]: { readonly [Field in Fiel
   assertion: { message: 'string' },
 }
 
-const hasType = (value: unknown, type: FieldType): boolean =>
-  type === 'array' ? Array.isArray(value) : type === 'block' ? ref.safeParse(value).success : typeof value === type
+function hasType(value: unknown, type: FieldType): boolean {
+  if (type === 'array') return Array.isArray(value)
+  if (type === 'block') return ref.safeParse(value).success
+  return typeof value === type
+}
 
-/** Whether the value has the fields that are read of its kind. */
+/** Returns whether the value has the fields that are read of its kind. */
 export function isNodeEvent(value: unknown): value is NodeEvent {
   if (typeof value !== 'object' || value === null) return false
   const fields = value as Record<string, unknown>
@@ -172,7 +183,7 @@ export function isNodeEvent(value: unknown): value is NodeEvent {
   return Object.entries(expected).every(([field, type]) => hasType(fields[field], type))
 }
 
-/** The data of one message of GET /v1/events; undefined when it is not an event. */
+/** Parses the data of one message of GET /v1/events. Returns undefined if it is not an event. */
 export function readNodeEvent(data: string): NodeEvent | undefined {
   const value = tryParseJson(data)
   return isNodeEvent(value) ? value : undefined

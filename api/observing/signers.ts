@@ -1,9 +1,10 @@
-// Which validators have signed a block. A node often lacks a third of the signatures, so in a large testnet an event has one bit for
-// each validator in the place of their keys. Pure.
+// Which validators have signed a block. A node often lacks a third of the signatures, so in a large testnet an event
+// has one bit for each validator in the place of their keys. The code is pure.
+import { required } from '../../foundation/required.ts'
 import type { Genesis } from '../configs/node-config.ts'
 import type { ValidatorReports } from './observation.ts'
 
-/** A testnet with up to so many validators lists keys. */
+/** In a testnet with at most this many validators, events list keys instead of bits. */
 export const MAX_LISTED_VALIDATORS = 32
 const BITS_PER_DIGIT = 4
 
@@ -13,16 +14,22 @@ type Unsigned = Pick<ValidatorReports, 'unsigned' | 'unsignedBits'>
 export const validatorPositions = ({ validators }: Pick<Genesis, 'validators'>): Map<string, number> =>
   new Map(validators.map(({ publicKey }, at) => [publicKey, at]))
 
-/** Returns the field of an event for these keys. */
+/** Returns the field with which an event names the validators that have not signed: a list of their keys, or bits. */
 export function unsignedField(unsigned: readonly string[], positions: ReadonlyMap<string, number>): Unsigned {
   if (positions.size <= MAX_LISTED_VALIDATORS || !unsigned.every(key => positions.has(key))) return { unsigned }
   const digits = new Array<number>(Math.ceil(positions.size / BITS_PER_DIGIT)).fill(0)
-  for (const at of unsigned.map(key => positions.get(key)!))
-    digits[Math.floor(at / BITS_PER_DIGIT)]! |= 1 << (at % BITS_PER_DIGIT)
+  for (const key of unsigned) {
+    const position = required(positions.get(key), 'the position of validator', key)
+    const index = Math.floor(position / BITS_PER_DIGIT)
+    digits[index] = required(digits[index], 'digit', index) | (1 << (position % BITS_PER_DIGIT))
+  }
   return { unsignedBits: digits.map(digit => digit.toString(16)).join('') }
 }
 
-/** Returns whether the reporting node has the validator's signature of the block; undefined when the report does not say. */
+/**
+ * Returns whether the reporting node has the validator's signature of the block. Returns undefined when the report does
+ * not say.
+ */
 export function hasSignatureOf(
   { unsigned, unsignedBits }: Unsigned,
   { validator, validatorIndex: at }: { validator?: string | undefined; validatorIndex?: number | undefined },

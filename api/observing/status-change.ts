@@ -1,4 +1,4 @@
-// Statuses on the stream of a node's events (ADR 9). Pure.
+// Statuses on the stream of a node's events (ADR 9). The code is pure.
 //
 // A reader sends GET /v1/events with `Upgrade: trellis-watch`. The node answers 101 and writes the same server-sent
 // events. Whenever the reader then sends a byte, the node adds an event `status` with what has changed, or an event

@@ -1,5 +1,6 @@
-// What the threads of a node were doing, as text (ADR 15). A sidecar writes it, and chaos/report/evidence/thread-groups.ts reads it.
-// Each process has a heading, then notes for the reader, and then its threads as Go or the JVM prints them.
+// What the threads of a node were doing, as text (ADR 15). A sidecar writes it, and
+// chaos/report/evidence/thread-groups.ts reads it. Each process has a heading, then notes for the reader, and then its
+// threads as Go or the JVM prints them.
 
 export interface ThreadDump {
   readonly node: string
@@ -19,7 +20,7 @@ export const DUMP_MARKS = { process: '# Process ', note: '# Note: ' } as const
 
 /** Ends the only frame of a thread whose stack is unknown, which is the function of the kernel in which it waits. */
 export const IN_KERNEL = ' (in the kernel)'
-/** That frame where the kernel does not name its function either. */
+/** This text stands in that frame if the kernel does not name its function either. */
 export const UNKNOWN_PLACE = 'an unknown place'
 
 /** Returns the line that begins the part of a process. */

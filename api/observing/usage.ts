@@ -22,21 +22,27 @@ export const usageSchema = z.object({
   waitMs: count.optional(),
   diskBytes: count,
   threads: count.optional(),
-  /** All file descriptors, and the sockets among them. Absent where the kernel does not show them to this user. */
+  /**
+   * All file descriptors, and the sockets among them. It is absent where the kernel does not show them to this user.
+   */
   openFiles: count.optional(),
   sockets: count.optional(),
-  /** The metrics that were asked for, each as the sum of its series. Absent if the endpoint has served nothing. */
+  /**
+   * The metrics that were asked for, each as the sum of its series. It is absent if the endpoint has served nothing.
+   */
   metrics: z
     .record(z.string().max(MAX_SELECTOR_CHARS), z.number())
     .refine(all => Object.keys(all).length <= MAX_METRICS)
     .optional(),
-  /** The client or a part of it is not among these processes, which have only a wrapper such as `docker run`. */
+  /**
+   * The client, or a part of it, is not among the measured processes, which are only a wrapper such as `docker run`.
+   */
   isOutOfReach: z.literal(true).optional(),
 })
 export type NodeUsage = z.infer<typeof usageSchema>
 
 export interface MetricsQuery {
   readonly selectors: readonly string[]
-  /** Also asks for every gauge, by its name. */
+  /** With `true` the query also asks for every gauge, by its name. */
   readonly withGauges: boolean
 }

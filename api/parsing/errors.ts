@@ -1,15 +1,15 @@
-// What is wrong with an input, where, and how to fix it. Files, flags and API objects are refused with a list of all their
-// problems.
+// What is wrong with an input, where, and how to fix it. Files, flags and API objects are refused with a list of all
+// their problems.
 
 export type Path = readonly (string | number)[]
 
 export interface Problem {
   /** The file name that the caller used. */
   readonly file: string
-  /** 1-based; absent when the input has no lines. */
+  /** Lines are counted from 1. The line is absent if the input has none. */
   readonly line?: number
   readonly column?: number
-  /** Field, as in `spec.groups[1].count`; empty for the document itself. */
+  /** The field, as in `spec.groups[1].count`. It is empty for the document itself. */
   readonly path: string
   /** What is wrong. */
   readonly message: string
@@ -22,10 +22,11 @@ export interface RuleViolation {
   readonly path: Path
   readonly message: string
   readonly fix: string
-  /** Point at the field's name rather than at its value. */
+  /** With `true` the problem points at the field's name, and not at its value. */
   readonly atKey?: boolean
 }
 
+/** The error for an input that is refused. It lists all problems of that input. */
 export class InputError extends Error {
   readonly code = 'invalid-input'
   readonly problems: readonly Problem[]
@@ -36,15 +37,20 @@ export class InputError extends Error {
   }
 }
 
-/** `spec.groups[1].count` */
+/** Returns a path as text, such as `spec.groups[1].count`. */
 export function formatPath(path: Path): string {
-  return path.reduce<string>(
-    (text, part) => (typeof part === 'number' ? `${text}[${part}]` : text === '' ? part : `${text}.${part}`),
-    '',
-  )
+  let text = ''
+  for (const part of path) {
+    if (typeof part === 'number') text += `[${part}]`
+    else text += text === '' ? part : `.${part}`
+  }
+  return text
 }
 
-/** `file.yaml:12:7: spec.groups[1].count: must be at least 1; write a number of nodes` */
+/**
+ * Returns a problem as one line, such as `file.yaml:12:7: spec.groups[1].count: must be at least 1; write a number of
+ * nodes`.
+ */
 export function formatProblem(problem: Problem): string {
   const { path, message, fix } = problem
   return `${formatPlace(problem)}: ${path === '' ? '' : `${path}: `}${message}${fix === '' ? '' : `; ${fix}`}`

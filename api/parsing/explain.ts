@@ -5,7 +5,7 @@ import { formatPath, type Path, type RuleViolation } from './errors.ts'
 import { describedAt, fieldsAt, schemaAt } from './schema-walk.ts'
 import { unitFix } from './unit-fixes.ts'
 
-/** The fix for a field or value that people may expect at `path` although it does not belong there. */
+/** Returns the fix for a field or value that users may expect at `path` although it does not belong there. */
 export type FieldHint = (path: Path, value: unknown) => string | undefined
 
 /** Longer names are not compared: the cost of a distance grows with their product. */
@@ -15,7 +15,7 @@ const MAX_LISTED_NAMES = 16
 
 type Issue = z.core.$ZodIssue
 
-/** The violations behind one issue; several where an object has several unknown fields. */
+/** Returns the violations behind one issue of zod. There are several if an object has several unknown fields. */
 export function explain(issue: Issue, schema: z.ZodType, document: unknown, hint: FieldHint): RuleViolation[] {
   const path = issue.path.map(part => (typeof part === 'symbol' ? String(part) : part))
   if (issue.code === 'unrecognized_keys')
@@ -83,7 +83,7 @@ function addition(path: Path, schema: z.ZodType): string {
   return fields.length > 0 ? `add \`${path.at(-1)}:\` with ${list(fields)}` : `add \`${path.at(-1)}: ...\``
 }
 
-/** True for a number or a boolean that would be valid as text in quotes. */
+/** Returns whether the value is a number or a boolean that would be valid as text in quotes. */
 const isQuotable = (value: unknown, schema: z.ZodType | undefined): boolean =>
   (typeof value === 'number' || typeof value === 'boolean') && schema?.safeParse(String(value)).success === true
 
@@ -101,7 +101,7 @@ function unknownField(path: Path, schema: z.ZodType, document: unknown, hint: Fi
   }
 }
 
-/** `did you mean "x"?` when one of the names is similar enough. */
+/** Returns ``did you mean `x`?`` if one of the names is similar enough, and otherwise undefined. */
 export function didYouMean(name: string, names: readonly string[]): string | undefined {
   if (name.length > MAX_COMPARED_CHARS || names.length === 0) return undefined
   const near = closest(name, [...names])
@@ -110,6 +110,7 @@ export function didYouMean(name: string, names: readonly string[]): string | und
     : undefined
 }
 
+/** Returns the value at this path of a document, or undefined if it has none. */
 export function valueAt(document: unknown, path: Path): unknown {
   return path.reduce<unknown>(
     (value, part) =>
@@ -143,8 +144,8 @@ function nameOf(value: unknown): string {
 }
 
 const quote = (value: unknown): string => {
-  const text =
-    typeof value === 'object' ? nameOf(value) : typeof value === 'string' ? JSON.stringify(value) : String(value)
+  let text = String(typeof value === 'object' ? nameOf(value) : value)
+  if (typeof value === 'string') text = JSON.stringify(value)
   return text.length > MAX_COMPARED_CHARS ? `${text.slice(0, MAX_COMPARED_CHARS)}...` : text
 }
 
@@ -154,14 +155,13 @@ function measure(value: unknown, origin: string): string {
   return quote(value)
 }
 
-const sizeFix = (origin: string, bound: string, limit: number | bigint): string =>
-  origin === 'array'
-    ? `list ${bound} ${limit}`
-    : origin === 'string'
-      ? `write ${bound} ${limit} characters`
-      : `write a number of ${bound} ${limit}`
+function sizeFix(origin: string, bound: string, limit: number | bigint): string {
+  if (origin === 'array') return `list ${bound} ${limit}`
+  if (origin === 'string') return `write ${bound} ${limit} characters`
+  return `write a number of ${bound} ${limit}`
+}
 
-/** The candidate that `word` is probably a misspelling of; undefined when none is similar. */
+/** Returns the candidate of which `word` is probably a misspelling, or undefined if none is similar. */
 export function nearestOf(word: string, candidates: readonly string[]): string | undefined {
   const limit = Math.max(2, Math.floor(word.length / 3))
   const ranked = candidates.map(name => ({ name, far: distance(word, name) })).sort((a, b) => a.far - b.far)

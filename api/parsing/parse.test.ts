@@ -33,6 +33,11 @@ describe('where', () => {
       /; put it in quotes$/,
     ],
     [
+      'a number for a client, with the fields of one',
+      `${head}spec:\n  groups:\n    - { name: m, role: miner, client: 5 }\n`,
+      /^demo\.yaml:7:39: spec\.groups\[0\]\.client: expected an object, got 5; its fields are `preset`/,
+    ],
+    [
       'a value left empty, at its name',
       `${head}spec:\n  groups:\n`,
       /^demo\.yaml:6:3: spec\.groups: expected a list, got nothing/,

@@ -9,9 +9,9 @@ import { placeOf } from './yaml-place.ts'
 /** A file larger than this is refused before it is read as YAML. */
 export const MAX_INPUT_CHARS = 1_048_576
 export const MAX_DOCUMENTS = 64
-/** Syntax errors reported for one document: later ones mostly follow from the first. */
+/** Only this many syntax errors of a document are reported, because later ones mostly follow from the first. */
 const MAX_SYNTAX_PROBLEMS = 3
-/** Aliases are expanded at most this often in all: an alias bomb ends here. */
+/** Aliases are expanded at most this often in all, which stops an alias bomb. */
 const MAX_ALIAS_EXPANSIONS = 100
 /** Further problems are counted, not listed. */
 export const MAX_PROBLEMS = 100
@@ -20,7 +20,7 @@ export const MAX_PROBLEMS = 100
 export interface Kind<T> {
   readonly kind: string
   readonly schema: z.ZodType<T>
-  /** Rules between fields; called only for documents that match the schema. */
+  /** Checks the rules between fields. It is called only for documents that match the schema. */
   check?(value: T): RuleViolation[]
   /** The fix for a field or value that is known but does not apply at `path`. */
   readonly hint?: FieldHint
@@ -32,7 +32,7 @@ export interface Resolution {
   readonly plain: object
   /** Why the document could not be completed. */
   readonly violations: readonly RuleViolation[]
-  /** Returns the violation with its place in another file; undefined if its field is the document's own. */
+  /** Returns the violation with its place in another file. Returns undefined if its field is the document's own. */
   problem(violation: RuleViolation): Problem | undefined
 }
 
@@ -48,7 +48,7 @@ export interface ParsedDocument<T> {
 }
 
 /**
- * Every document of the file, parsed as the kind it names. `file` is used in messages only.
+ * Parses every document of the file as the kind it names. `file` is used in messages only.
  * @throws InputError with all problems of all documents, at most MAX_PROBLEMS, in the file's order.
  */
 export function parseDocuments<T>(text: string, file: string, kinds: readonly Kind<T>[]): ParsedDocument<T>[] {

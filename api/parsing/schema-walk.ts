@@ -3,10 +3,10 @@ import { z } from 'zod'
 import { RANGE, type UnitRange } from '../values/units.ts'
 import type { Path } from './errors.ts'
 
-/** Nested wrappers such as optional and default, more than any kind has. */
+/** The number of nested wrappers, such as optional and default, that are removed. No kind has this many. */
 const MAX_WRAPPERS = 8
 
-/** The schema without optional, default and the like. */
+/** Returns the schema without optional, default and similar wrappers. */
 function unwrapped(schema: z.ZodType | undefined): z.ZodType | undefined {
   let inner = schema
   for (let n = 0; n < MAX_WRAPPERS; n++) {
@@ -21,14 +21,14 @@ function unwrapped(schema: z.ZodType | undefined): z.ZodType | undefined {
       // The pipe comes from `transform` or from z.preprocess.
       inner = (inner.out instanceof z.ZodTransform ? inner.in : inner.out) as z.ZodType
     } else if (inner instanceof z.ZodUnion && inner.options.at(-1) instanceof z.ZodObject) {
-      // A short form, or fields.
+      // The union is of a short form and an object, and only the object has fields.
       inner = inner.options.at(-1) as z.ZodType
     } else break
   }
   return inner
 }
 
-/** The schema of the field at `path`; undefined when there is no such field. */
+/** Returns the schema of the field at `path`, or undefined if there is no such field. */
 export function schemaAt(schema: z.ZodType, path: Path): z.ZodType | undefined {
   let at: z.ZodType | undefined = schema
   for (const part of path) {
@@ -41,7 +41,7 @@ export function schemaAt(schema: z.ZodType, path: Path): z.ZodType | undefined {
   return at
 }
 
-/** Names of the valid fields at `path`; empty when the value is not an object. */
+/** Returns the names of the valid fields at `path`. The list is empty if the value is not an object. */
 export function fieldsAt(schema: z.ZodType, path: Path): string[] {
   const inner = unwrapped(schemaAt(schema, path))
   return inner instanceof z.ZodObject ? Object.keys(inner.shape) : []
@@ -55,7 +55,7 @@ interface Description {
   readonly unit: UnitRange['unit'] | undefined
 }
 
-/** The description of the value at `path` from the schema's metadata. */
+/** Returns the description of the value at `path`, from the schema's metadata. */
 export function describedAt(schema: z.ZodType, path: Path): Description {
   const at = schemaAt(schema, path)
   const inner = unwrapped(at)

@@ -1,14 +1,14 @@
-// Suggests a valid value in place of an invalid one. Where the same letters have several meanings, it names them all: other tools
-// read `250mbps` as megabits or megabytes, and `5m` as minutes or milliseconds.
+// Suggests a valid value in place of an invalid one. Where the same letters have several meanings, it names them all:
+// other tools read `250mbps` as megabits or megabytes, and `5m` as minutes or milliseconds.
 import { MAX_UNIT_CHARS, type UnitName } from '../values/units.ts'
 
 /** A valid way to write the value, and its meaning. */
 type Reading = readonly [text: string, meaning: string]
-/** The readings of a number followed by these lowercase letters. */
+/** Returns the readings of a number that is followed by these lowercase letters. */
 type Readings = (digits: string, letters: string) => readonly Reading[]
 
 const words: Readonly<Record<string, string>> = { '': '', k: 'kilo', m: 'mega', g: 'giga' }
-/** As metric prefixes are written: `k`, `M`, `G`. */
+/** Returns the letter as metric prefixes are written: `k`, `M` or `G`. */
 const decimal = (prefix: string): string => (prefix === 'k' ? 'k' : prefix.toUpperCase())
 const binary = (prefix: string): string => `${prefix.toUpperCase()}i`
 
@@ -18,10 +18,11 @@ const rate: Readings = (digits, letters) => {
   if (i) return [[`${digits}${binary(prefix)}B/s`, 'bytes']]
   const bits: Reading = [`${digits}${decimal(prefix)}bit/s`, `${words[prefix]}bits`]
   const bytes: Reading = [`${digits}${decimal(prefix)}B/s`, `${words[prefix]}bytes`]
-  return what.startsWith('bit') ? [bits] : what.startsWith('byte') ? [bytes] : [bits, bytes]
+  if (what.startsWith('bit')) return [bits]
+  return what.startsWith('byte') ? [bytes] : [bits, bytes]
 }
 
-/** `suffix`: sizes end with a B, amounts in Kubernetes' notation do not. */
+/** Returns the readings of a size. The `suffix` is `B` for sizes, and empty for amounts in Kubernetes' notation. */
 const size =
   (suffix: 'B' | ''): Readings =>
   (digits, letters) => {
@@ -79,7 +80,7 @@ const readings: Readonly<Record<UnitName, Readings>> = {
   memory: size(''),
 }
 
-/** `write ...` with all readings of the value that `accepts`; undefined when there are none. */
+/** Returns a fix `write ...` with all readings of the value that pass `accepts`, or undefined if there are none. */
 export function unitFix(unit: UnitName, value: unknown, accepts: (text: string) => boolean): string | undefined {
   if (typeof value !== 'string' && typeof value !== 'number') return undefined
   if (String(value).length > MAX_UNIT_CHARS) return undefined

@@ -3,13 +3,14 @@ import { type Document, isAlias, isMap, isScalar, isSeq, type LineCounter, type 
 import type { Path } from './errors.ts'
 
 export interface Place {
-  /** 1-based. */
+  /** Lines and columns are counted from 1. */
   readonly line: number
   readonly column: number
 }
 
 /**
- * The place of the value at `path`, or of the field's name with `atKey`. For a missing field, the place of its nearest parent.
+ * Returns the place of the value at `path`, or with `atKey` of the field's name. For a missing field it returns the
+ * place of the nearest parent.
  */
 export function placeOf(document: Document, lines: LineCounter, path: Path, atKey = false): Place {
   const resolve = (node: unknown): Node | undefined =>

@@ -1,7 +1,9 @@
 // The images and programs of a run, so that a verdict names the builds that it is about.
-import { z } from 'zod'
 
-/** A testnet has 64 groups, and a node up to nine processes. */
+import { z } from 'zod'
+import { required } from '../../foundation/required.ts'
+
+/** The limit leaves room for the 64 groups of a testnet, with up to nine processes in each node. */
 const MAX_RAN_IMAGES = 1_024
 const MAX_USERS = 5_100
 
@@ -21,6 +23,6 @@ export type RanImage = z.infer<typeof ranImageSchema>
 /** Returns each name and digest once, with the users of all its entries. */
 export const mergeRanImages = (all: readonly RanImage[]): RanImage[] =>
   [...Map.groupBy(all, ({ image, digest }) => `${image} ${digest}`).values()].slice(0, MAX_RAN_IMAGES).map(same => ({
-    ...same[0]!,
+    ...required(same[0], 'the first entry of an image'),
     users: [...new Set(same.flatMap(({ users }) => users))].slice(0, MAX_USERS),
   }))

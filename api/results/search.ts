@@ -39,7 +39,10 @@ export interface ReportedFailure {
 export interface Find extends ReportedFailure {
   /** One line for each fault of the experiment. */
   readonly faults: readonly string[]
-  /** The number of transactions that its experiment lists, without queries and simulations. Absent if it has no list. */
+  /**
+   * The number of transactions that its experiment lists, without queries and simulations. It is absent if it has no
+   * list.
+   */
   readonly transactions?: number
   /** The size of its testnet. */
   readonly nodes: number
@@ -48,11 +51,14 @@ export interface Find extends ReportedFailure {
   /** How many runs of this experiment failed, and how many there were. Simulated runs have different seeds. */
   readonly fails: number
   readonly of: number
-  /** True when it did not fail again, in no form. It is not shrunk then, and `of` counts the runs of all forms. */
+  /**
+   * This is true if the experiment did not fail again in any form. It is then not shrunk, and `of` counts the runs of
+   * all forms.
+   */
   readonly isRare: boolean
   /** False when the search ended before every smaller experiment was tried. */
   readonly isShrunk: boolean
-  /** The drawn experiments that failed in this way. */
+  /** The number of drawn experiments that failed in this way. */
   readonly seen: number
   /** Failures with the same symptom after other faults, each in a subfolder. They are mostly the same bug. */
   readonly related: readonly Find[]
@@ -60,17 +66,23 @@ export interface Find extends ReportedFailure {
 
 export interface SearchReport {
   readonly testnet: string
-  /** `failed` with a find. `passed`: nothing was found, enough different faults took effect, every kind and every theme was tried, most runs passed, and no gap stayed open. */
+  /**
+   * The result is `failed` if there is a find. It is `passed` if nothing was found, enough different faults took
+   * effect, every kind and every theme was tried, most runs passed, and no gap stayed open.
+   */
   readonly result: Result
   readonly reason: string
-  /** What the drawn experiments had: the faults that took effect by their kind, and the number of `sometimes` assertions that were reached. */
+  /**
+   * What the drawn experiments have tried. `faults` counts the faults that took effect by their kind, and `assertions`
+   * counts the `sometimes` assertions that were reached.
+   */
   readonly tried: {
     readonly faults: Readonly<Record<SearchKind, number>>
-    /** The same in all, where a fault that repeats counts once. */
+    /** The total number of faults that took effect, where a fault that repeats counts once. */
     readonly differentFaults: number
     /** The pairs of kinds that took effect in one stage, such as `kill + partition`. */
     readonly pairs: readonly string[]
-    /** The runs that passed with all their stages. */
+    /** For each theme, the number of runs that passed with all their stages. */
     readonly themes: Readonly<Partial<Record<ThemeName, number>>>
     /** How often the chains crossed a boundary, by the name of its period or fork. */
     readonly boundaries?: Readonly<Record<string, number>> | undefined
@@ -86,7 +98,10 @@ export interface SearchReport {
     readonly transactionTypes?: Readonly<Record<string, boolean>> | undefined
     /** The different functions of the clients at which a thread was held, with or without a crash. */
     readonly functions?: number
-    /** Present once a run has shown the crash points of the clients: how many there are, and those at which a crash has failed. */
+    /**
+     * This is present once a run has shown the crash points of the clients. It says how many there are, and at which of
+     * them a crash has failed.
+     */
     readonly crashPoints?: {
       readonly known: number
       readonly survived: number
@@ -95,11 +110,17 @@ export interface SearchReport {
       readonly failed: readonly string[]
     }
   }
-  /** With this seed and the same options, the search draws the same stages. How many of them a real run gets depends on the time that is left. */
+  /**
+   * With this seed and the same options, the search draws the same stages. How many of them a real run gets depends on
+   * the time that is left.
+   */
   readonly seed: string
   /** The duration of the search, including earlier calls if it was resumed. */
   readonly seconds: number
-  /** The drawn experiments by their results. One counts as passed although some of its faults had no effect. */
+  /**
+   * The number of drawn experiments with each result. An experiment can count as passed although some of its faults had
+   * no effect.
+   */
   readonly runs: Readonly<Record<Result, number>>
   /** The drawn experiments that were simulated with fewer nodes or less load than the testnet has. */
   readonly reducedRuns: number
@@ -114,7 +135,7 @@ export interface SearchReport {
   readonly gaps: readonly (JudgedGap & { readonly runs: number })[]
   /** What no run has reached. The search says nothing about these states. */
   readonly unreached: readonly string[]
-  /** How much of the clients' own code the drawn experiments have run. Absent for Trellis' own nodes. */
+  /** How much of the clients' own code the drawn experiments have run. It is absent for Trellis' own nodes. */
   readonly coverage?: CoverageSummary
   /** The kinds of faults that were left out. */
   readonly notDrawn: readonly { readonly kind: SearchKind; readonly why: string }[]

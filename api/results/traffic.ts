@@ -1,9 +1,9 @@
-// What the users of a chain felt during a run: throughput, errors, and the times to inclusion and to finality.
+// What the users of a chain experienced during a run: throughput, errors, and the times to inclusion and to finality.
 
 import { z } from 'zod'
 import { span } from '../../foundation/text/format.ts'
 
-/** The series of a running experiment has so many intervals at most. They grow with the run. */
+/** The series of a running experiment has at most this many intervals, which get longer as the run goes on. */
 export const MAX_LIVE_INTERVALS = 40
 
 const count = z.int().min(0)

@@ -5,7 +5,7 @@ import type { CoverageSummary } from '../observing/coverage.ts'
 import type { Operation } from '../workload/operations.ts'
 import type { Waits } from './traffic.ts'
 
-/** In the order of the report. */
+/** The ids are in the order in which the report lists the findings. */
 export const findingIds = [
   'fork',
   'state',
@@ -36,8 +36,10 @@ export type FindingId = (typeof findingIds)[number]
 export type FindingGroup = 'safety' | 'durability' | 'liveness' | 'limits' | 'validity'
 
 /**
- * Why a finding fails. `proof`: the answers of the nodes contradict each other or their past, or a process crashed or raised an alarm. `promise`: a limit
- * of the experiment or of the chain was not kept. `comparison`: a statistical test shows that the chain is worse than before the faults.
+ * Why a finding fails:
+ * - `proof`: the answers of the nodes contradict each other or their past, or a process crashed or raised an alarm.
+ * - `promise`: a limit of the experiment or of the chain was not kept.
+ * - `comparison`: a statistical test shows that the chain is worse than before the faults.
  */
 const grounds = ['proof', 'promise', 'comparison'] as const
 export type Ground = (typeof grounds)[number]
@@ -67,7 +69,11 @@ export const causeKinds = [...grounds, ...doubtKinds] as const
 export type FindingCause = Ground | Doubt
 
 export interface Finding {
-  /** `own-1`, `own-2`... for the checks that a user of the library added; `step-NAME` and `check-NAME` for commands; `service-NAME`; `bridge-NAME`; `continuity`, `drift` and `rounds` in a soak. */
+  /**
+   * Besides the `findingIds`, there are `own-1`, `own-2` and so on for the checks that a user of the library added, and
+   * `step-NAME` and `check-NAME` for commands. Services and bridges have `service-NAME` and `bridge-NAME`. A soak test
+   * adds `continuity`, `drift` and `rounds`.
+   */
   readonly id:
     | FindingId
     | 'workload'
@@ -78,29 +84,37 @@ export interface Finding {
     | `${'step' | 'check' | 'service' | 'bridge'}-${string}`
   readonly group: FindingGroup
   readonly title: string
-  /** What was measured, for people. Of a finding that has not passed, it is one sentence, and `evidence` has the rest. */
+  /**
+   * What was measured, for people. If the finding has not passed, this is one sentence, and `evidence` has the rest.
+   */
   readonly value: string
   /** The limit, for people. */
   readonly limit: string
   /** false fails the run. null means unknown, and makes a run inconclusive that has not failed. */
   readonly passed: boolean | null
-  /** What a pass rests on, such as 4 of the unit `restart`. The count is never 0. `unjudged` counts the other answers, which proved nothing. */
+  /**
+   * What a pass rests on, such as 4 of the unit `restart`. The count is never 0. `unjudged` counts the other answers,
+   * which proved nothing.
+   */
   readonly checked?: { readonly count: number; readonly unit: string; readonly unjudged?: number }
-  /** Absent when it has passed. */
+  /** The cause is absent when the finding has passed. */
   readonly cause?: FindingCause
-  /** The first bad moment, in milliseconds on the clock of the record. Absent when it has passed, or is about no moment. */
+  /**
+   * The first bad moment, in milliseconds on the clock of the record. It is absent when it has passed, or is about no
+   * moment.
+   */
   readonly at?: number
-  /** For a loss, the end of the process before `at`. Proofs are ordered by this. */
+  /** For lost data, this is when the process ended before `at`. Proofs are ordered by this time. */
   readonly causedAt?: number
-  /** The nodes whose logs may show the cause. Absent when it has passed, or is about the whole network. */
+  /** The nodes whose logs may show the cause. It is absent when it has passed, or is about the whole network. */
   readonly nodes?: readonly string[]
   /** The figures behind `value`, in the unit their name ends with. They are only displayed. */
   readonly figures: Readonly<Record<string, number>>
-  /** At most MAX_EVIDENCE lines: the observations that decided. */
+  /** The observations that decided the finding, in at most MAX_EVIDENCE lines. */
   readonly evidence: readonly string[]
-  /** At most MAX_SHOWN_OPERATIONS operations that prove it, the earliest first. Absent when it has passed. */
+  /** At most MAX_SHOWN_OPERATIONS operations that prove it, the earliest first. It is absent when it has passed. */
   readonly operations?: readonly Operation[]
-  /** The labels of the generated transactions that most likely caused a failure. Absent without any. */
+  /** The labels of the generated transactions that most likely caused a failure. It is absent if there are none. */
   readonly drafts?: readonly number[]
   /** The height of the block that the nodes have executed in different ways, if that explains the failure. */
   readonly disputedBlock?: number
@@ -110,18 +124,18 @@ export interface Finding {
 
 /** Something that the judge noticed, and that decides nothing. */
 export interface Remark {
-  /** The check that made it, which may have no finding in this run. */
+  /** The check that made the remark. It may have no finding in this run. */
   readonly id: Finding['id']
   readonly text: string
 }
 
 /** Why a check could not test its promise, or a part of it. */
 export interface Gap {
-  /** Completes "it is not tested:". */
+  /** The reason completes the sentence "it is not tested:". */
   readonly reason: string
   /** What to change, in the imperative. */
   readonly fix: string
-  /** false where the chain does not make the promise. */
+  /** This is false if the chain does not make the promise. */
   readonly isPromised?: boolean
 }
 
@@ -129,8 +143,11 @@ export interface JudgedGap extends Omit<Gap, 'isPromised'> {
   /** The check, whose id is also the name of the promise. */
   readonly id: Finding['id']
   /**
-   * `blocking`: the run cannot pass. `accepted`: it can, because of `promises.acceptGaps`. `not-promised`: the chain
-   * does not make the promise. `no-fault`: no fault of the run tests it.
+   * What the gap means for the run:
+   * - `blocking`: the run cannot pass.
+   * - `accepted`: the run can pass, because of `promises.acceptGaps`.
+   * - `not-promised`: the chain does not make the promise.
+   * - `no-fault`: no fault of the run tests the promise.
    */
   readonly status: 'blocking' | 'accepted' | 'not-promised' | 'no-fault'
 }
@@ -140,7 +157,7 @@ export interface KnownFind {
   readonly symptom: string
   readonly versions: readonly string[]
   readonly issue: string
-  /** The check that met it. */
+  /** The check that saw the failures. */
   readonly id: Finding['id']
   readonly nodes: readonly string[]
   /** A sentence for each failure, at most MAX_EVIDENCE. */
@@ -168,38 +185,44 @@ export const MAX_PROCESS_LINES = 64
 export interface PhaseFigures {
   readonly name: string
   readonly ms: number
-  /** Heights finalized; null where it was not measured. */
+  /** The number of heights that were finalized, or null if that was not measured. */
   readonly finalized: number | null
   /** Largest distance of a running node from the highest head, in blocks. */
   readonly lag: number | null
   /** Growth of the highest chain; 1 is one block every interval of the testnet. */
   readonly blockRate: number | null
-  /** Blocks that each validator produced, on all branches, and the mean `transactions` of those that stayed; null without any. */
+  /**
+   * Blocks that each validator produced, on all branches, and the mean `transactions` of those that stayed. The field
+   * is null if there are none.
+   */
   readonly producers:
     | readonly { readonly node: string; readonly blocks: number; readonly transactions: number | null }[]
     | null
   /** Longest time without a new block on any node. */
   readonly longestPauseMs: number | null
-  /** Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in slots. */
+  /**
+   * Largest distance between the head of a node and its newest final block, in blocks, or with `blocks: duties` in
+   * slots.
+   */
   readonly finalityLag: number | null
-  /** Present where that is in slots. */
+  /** This is present if `finalityLag` counts slots. */
   readonly finalityLagUnit?: 'slot'
-  /** Slots without a block on the final chain; null for chains without slots. */
+  /** Slots without a block on the final chain. The field is null for chains without slots. */
   readonly missedSlots: number | null
-  /** The rate in the blocks of the final chain; null when no block of the run had transactions. */
+  /** The rate in the blocks of the final chain. The field is null when no block of the run had transactions. */
   readonly transactionsPerSecond: number | null
   /** The share of the transactions sent in the phase that got a refusal or no answer. */
   readonly errorRate: number | null
   /** The time until those that were sent in the phase were in a block of the final chain, and until that was final. */
   readonly inclusion: Waits | null
   readonly finality: Waits | null
-  /** The usage of each node that reported it; empty in a simulated run. */
+  /** The usage of each node that reported it. The field is empty in a simulated run. */
   readonly usage: readonly NodeUsageFigures[]
 }
 
 export interface NodeUsageFigures {
   readonly node: string
-  /** The most in the phase. */
+  /** The highest values in the phase. */
   readonly memoryBytes: number
   readonly diskBytes: number
   readonly openFiles?: number | undefined
@@ -222,7 +245,9 @@ export interface FaultTargets {
 export interface AssertionState {
   readonly message: string
   readonly isReached: boolean
-  /** A node that has reached it, and when. That may be before the run, because a process reports only the first time. */
+  /**
+   * A node that has reached it, and when. That may be before the run, because a process reports only the first time.
+   */
   readonly node?: string
   readonly at?: number
 }
@@ -232,9 +257,9 @@ export interface CalendarReport {
   readonly name: string
   /** How often the chain crossed a boundary of it during the run. */
   readonly crossings: number
-  /** The last of those, for people; absent without any. */
+  /** The last boundary that was crossed, for people. It is absent if none was. */
   readonly last?: string
-  /** Its next boundary after the last fault, for people, if the run did not reach that. */
+  /** The next boundary after the last fault, for people, if the run did not reach it. */
   readonly unreached?: string
 }
 
@@ -243,7 +268,7 @@ export interface ReleaseReport {
   readonly nodes: readonly string[]
   /** The different versions that each of them reported, in order; at most MAX_EVIDENCE. */
   readonly versions: readonly string[]
-  /** How the digests of their programs, scripts or images compare; absent when they are unknown. */
+  /** How the digests of their programs, scripts or images compare. The field is absent when they are unknown. */
   readonly programs?: 'same' | 'different'
 }
 
@@ -254,13 +279,14 @@ export interface ExercisedType {
   readonly succeeded: number
   /** The most frequent reason for which one did not succeed, also in a simulation. */
   readonly usualError?: string
-  /** Present if none was to be generated. */
+  /** Why no transaction of this type was to be generated, if that is so. */
   readonly whyLeftOut?: string
 }
 
-/** The worst first. */
+/** The worst result comes first. */
 const results = ['failed', 'inconclusive', 'passed'] as const
 export type Result = (typeof results)[number]
+/** Returns the worst of these results, or `passed` if there are none. */
 export const worst = (...given: readonly Result[]): Result => results.find(result => given.includes(result)) ?? 'passed'
 
 export interface Verdict {
@@ -269,44 +295,60 @@ export interface Verdict {
   readonly result: Result
   /** One plain sentence on what happened, with which every report begins. */
   readonly reason: string
-  /** The finding that decided, and why; absent when the run has passed. */
+  /** The finding that decided, and why. The field is absent when the run has passed. */
   readonly cause?: { readonly finding: Finding['id']; readonly kind: FindingCause } | undefined
-  /** What made the faults on links: rules of the kernel, the nodes themselves, below encryption, or the simulator. */
+  /**
+   * What injected the faults on links: the `kernel`, the nodes themselves below their encryption (`userspace`), the
+   * simulator, or the user's `commands`.
+   */
   readonly fidelity: 'kernel' | 'userspace' | 'simulated' | 'commands'
   /** The seed and hash of a simulated run, as in its record. */
   readonly simulation?: { readonly seed: string; readonly hash: string } | undefined
-  /** What ran, with its digest and the nodes, services and commands that used it. `image` is the name of an image, or the absolute path of a program. */
+  /**
+   * What ran, with its digest and the nodes, services and commands that used it. `image` is the name of an image, or
+   * the absolute path of a program.
+   */
   readonly images?:
     | readonly { readonly image: string; readonly digest: string; readonly users: readonly string[] }[]
     | undefined
   readonly targets: readonly FaultTargets[]
-  /** The ends of processes and the starts of clients during the run, in order, for people; absent without any. */
+  /**
+   * The ends of processes and the starts of clients during the run, in order, for people. The field is absent if there
+   * are none.
+   */
   readonly processes?: readonly string[] | undefined
-  /** By message; absent when the clients have named none. */
+  /** The assertions of the clients, sorted by message. The field is absent if the clients have named none. */
   readonly assertions?: readonly AssertionState[] | undefined
   /** The figures before, during and after the faults. */
   readonly phases: readonly PhaseFigures[]
   readonly findings: readonly Finding[]
-  /** What the run could not test; absent without any. None of these has a finding that passed or failed. */
+  /**
+   * The promises that the run could not test. None of them has a finding that passed or
+   * failed. The field is absent if there are none.
+   */
   readonly gaps?: readonly JudgedGap[] | undefined
-  /** The nodes that join too late for the run, each with a sentence that says so; absent without any. */
+  /**
+   * The nodes that join too late for the run, each with a sentence that says so. The field is absent if there are none.
+   */
   readonly untestedNodes?: readonly { readonly node: string; readonly text: string }[] | undefined
-  /** Absent when the chain's calendar had no boundary during the run or after it. */
+  /** This field is absent when the chain's calendar had no boundary during the run or after it. */
   readonly calendar?: readonly CalendarReport[] | undefined
-  /** Absent when no node has changed to another of the Testnet's `releases`. */
+  /** This field is absent when no node has changed to another of the Testnet's `releases`. */
   readonly releases?: readonly ReleaseReport[] | undefined
-  /** All types that the generator knows; absent unless a fault has generated transactions. */
+  /** All types that the generator knows. The field is absent unless a fault has generated transactions. */
   readonly exercised?: readonly ExercisedType[] | undefined
-  /** How much of the clients' own code has run; absent unless the testnet has `chaos.coverage`. */
+  /** How much of the clients' own code has run. The field is absent unless the testnet has `chaos.coverage`. */
   readonly coverage?: CoverageSummary | undefined
-  /** The user's accounts from which Trellis has spent, for people; absent without any. */
+  /** The user's accounts from which Trellis has spent, for people. The field is absent if there are none. */
   readonly payers?: readonly string[] | undefined
-  /** The known bugs that the run met; absent without any. Their checks have no finding that passed. */
+  /**
+   * The known bugs that the run met. The field is absent if there are none. Their checks have no finding that passed.
+   */
   readonly known?: readonly KnownFind[] | undefined
-  /** The known limits that weaken a tick of this run. The field is absent without any. */
+  /** The known limits that weaken a tick of this run. The field is absent if there are none. */
   readonly blindSpots?: readonly BlindSpot[] | undefined
   readonly remarks: readonly Remark[]
-  /** Present for a soak test, whose findings are those of all its rounds. */
+  /** This field is present for a soak test, whose findings are those of all its rounds. */
   readonly soak?: SoakSummary | undefined
 }
 
@@ -322,7 +364,7 @@ export interface Comparison {
   readonly unfit?: readonly { readonly experiment: string; readonly reason: string }[]
   /** The options of the command that decide what its runs are, such as `--simulated`. */
   readonly options?: readonly string[]
-  /** Present when these runs are one part of a suite. */
+  /** This field is present when these runs are one part of a suite. */
   readonly shard?: Shard
   /** The values of the runs that `--rerun` has left out. */
   readonly passedBefore?: readonly ComparedRun['values'][]
@@ -338,7 +380,7 @@ export interface Shard {
 }
 
 export interface ComparedRun {
-  /** Its place in the whole suite, from 1. Default: its place among these runs. */
+  /** The run's place in the whole suite, counted from 1. It defaults to its place among these runs. */
   readonly number?: number
   /** The values of this run, by the fields of the matrix. */
   readonly values: Readonly<Record<string, string | number>>
@@ -346,9 +388,9 @@ export interface ComparedRun {
   readonly verdict: Verdict
   /** The path of its HTML report. In a file it is relative to that file. */
   readonly report?: string
-  /** The reason of an earlier attempt, which was inconclusive beside more runs. */
+  /** The reason of an earlier attempt, which was inconclusive while more runs shared the machine. */
   readonly repeatedAfter?: string
 }
 
-/** Exit codes of the command; 3 is usage or environment. */
+/** The exit code of the command for each result. It exits with 3 for an error of usage or of the environment. */
 export const exitCodes: Readonly<Record<Result, number>> = { passed: 0, failed: 1, inconclusive: 2 }

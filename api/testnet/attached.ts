@@ -9,7 +9,7 @@ import { placeholdersIn } from '../client/placeholders.ts'
 import { freezeLimitSchema } from '../cluster/pod-members.ts'
 import { objectName } from '../parsing/metadata.ts'
 
-/** One process observes them all. */
+/** The number of attached nodes is limited, because one process observes them all. */
 export const MAX_ATTACHED_NODES = 256
 const identity = z.string().min(1).max(128).optional()
 
@@ -60,7 +60,7 @@ export const nodeCommandsSchema = z
     pause: command('Freezes the node, for the fault `pause`. Needs `resume`.'),
     resume: command('Lets a frozen node continue.'),
     cut: command(
-      'Cuts the node from the node `{other.name}`, for the fault `partition`; it runs for both ends of each link. Without a placeholder `{other.*}`, it cuts the node from all others. Needs `heal`.',
+      'Cuts the node from the node `{other.name}`, for the fault `partition`. It runs for both ends of each link. Without a placeholder `{other.*}`, it cuts the node from all others. Needs `heal`.',
     ),
     heal: command('Undoes `cut`, with the same placeholders.'),
   })
@@ -75,7 +75,10 @@ export type FaultCommand = keyof typeof undoCommands
 
 export const attachedPlaceholders = ['name', 'index', 'url', 'host', 'port'] as const
 
-/** Returns the values of those placeholders, each name after the prefix. `index`: that of the node in its group. */
+/**
+ * Returns the values of `attachedPlaceholders` for a node, with `prefix` before each name. `index` is the node's
+ * position in its group.
+ */
 export function listedNodeValues({ name, url }: ListedNode, index: number, prefix = ''): Record<string, string> {
   const { hostname: host, port, protocol } = new URL(url)
   const values = { name, index, url: url.replace(/\/$/, ''), host, port: port || (protocol === 'https:' ? 443 : 80) }
@@ -85,19 +88,27 @@ export function listedNodeValues({ name, url }: ListedNode, index: number, prefi
 /** Returns the part of a node's URL that goes before the paths of a mapping. */
 export const pathPrefixOf = (url: string): string => new URL(url).pathname.replace(/\/$/, '')
 
-/** Whether `cut` acts on one link. Otherwise it isolates its node. */
+/** Returns whether `cut` acts on one link. Otherwise it isolates its node. */
 export const cutsOneLink = ({ cut }: NodeCommands): boolean => placeholdersIn(cut).some(it => it.startsWith('other.'))
 
 type NodeSources = { readonly [Field in 'nodes' | 'containers' | 'pods']?: unknown }
 
-/** Whether the team's own files have made the nodes, with their keys and genesis, so that the Testnet lists or selects them. */
+/**
+ * Returns whether the team's own files have made the nodes, with their keys and genesis, so that the Testnet lists or
+ * selects them.
+ */
 export const hasListedNodes = ({ groups }: { readonly groups: readonly NodeSources[] }): boolean =>
   groups.some(({ nodes, containers, pods }) => (nodes ?? containers ?? pods) !== undefined)
 
-/** Whether the nodes of the testnet already run, without a supervisor of ours. Those of Compose get one. */
+/**
+ * Returns whether the nodes of the testnet already run, without a node supervisor. The nodes of a Compose project get
+ * one.
+ */
 export const isAttached = (spec: { readonly groups: readonly NodeSources[]; readonly compose?: unknown }): boolean =>
   hasListedNodes(spec) && spec.compose === undefined
 
-/** Whether the file lets Trellis send transactions to attached nodes. Their own wallets and accounts never pay. */
+/**
+ * Returns whether the file lets Trellis send transactions to attached nodes. Their own wallets and accounts never pay.
+ */
 export const maySend = ({ submit, accounts = [], api }: ExecSettings = {}): boolean =>
   submit !== undefined || (accounts.length > 0 && describeApi(apiSettingsOf(api).standard).paysFromAccounts === true)

@@ -1,4 +1,5 @@
-// `spec.bridges`: the ways on which money moves between two testnets, and what a run reads of them (docs/guides/several-chains.md).
+// `spec.bridges`: the routes over which funds move between two testnets, and what a run reads of them
+// (docs/guides/several-chains.md).
 
 import { z } from 'zod'
 import { userRequestSchema } from '../client/user-request.ts'
@@ -26,11 +27,11 @@ const query = userRequestSchema
 export const bridgeSchema = z.strictObject({
   name: leadingName(20, 'deposits').describe('Name of the bridge, unique in the file.'),
   from: testnet.optional().describe('The testnet on which transfers are sent. Default: this one.'),
-  to: testnet.optional().describe('The testnet on which they arrive. Default: this one.'),
+  to: testnet.optional().describe('The testnet on which transfers arrive. Default: this one.'),
   within: duration({ min: '1s', max: '2h' })
     .optional()
     .describe(
-      'Time limit for a transfer while both chains are healthy. Default: 60 block intervals or `60s`, whichever is longer, plus the longest `duration` of a fault, or the time that the cut of a `reorg` has lasted.',
+      'Time limit for a transfer while both chains are healthy. Default: 60 block intervals or `60s`, whichever is longer. Trellis adds to this default the longest `duration` of a fault, or the time that the cut of a `reorg` has lasted.',
     ),
   ibc: z
     .strictObject({
@@ -43,7 +44,7 @@ export const bridgeSchema = z.strictObject({
     })
     .optional()
     .describe(
-      'Sends ICS-20 transfers in both directions between two Cosmos SDK chains, some with short timeouts. With Compose, the last of `client.exec.accounts` sends them, which the relayer must not use. Not with `send` and the fields below.',
+      'Sends ICS-20 transfers in both directions between two Cosmos SDK chains, some with short timeouts. With Compose, the last of `client.exec.accounts` sends them, so the relayer must not use that account. Not with `send` and the fields below.',
     ),
   send: z
     .strictObject({ command: commandFields.command })
@@ -54,7 +55,7 @@ export const bridgeSchema = z.strictObject({
   image: image
     .optional()
     .describe(
-      'In a cluster, the image of the pod in which its commands run. Default: `spec.image`, or one that has only `{node}`.',
+      'In a cluster, the image of the pod in which the commands of the bridge run. Default: `spec.image`, or one that has only `{node}`.',
     ),
   sent: query.describe(
     'Lists all transfers that the chain `from` has now, as objects with an `id` and optionally an `amount`. Requests go to the endpoint `rpc` of a running node, and may contain variables such as `{TRELLIS_DEPLOY_ADDRESS}`.',
@@ -64,7 +65,7 @@ export const bridgeSchema = z.strictObject({
   locked: query.describe(
     'Gives the amount that the bridge holds for transfers on the chain `from`, without any funds of its own. Only with `issued`.',
   ),
-  issued: query.describe('Gives the amount that the bridge has issued for it on the chain `to`.'),
+  issued: query.describe('Gives the amount that the bridge has issued for the locked funds on the chain `to`.'),
 })
 export type BridgeSettings = z.infer<typeof bridgeSchema>
 
@@ -80,18 +81,18 @@ export const bridgeCommandsOf = (bridge: BridgeSettings) =>
 export const bridgeService = (index: number): string => `bridge${index}`
 export const BRIDGE_COMMAND_WITHIN_MS = 20_000
 
-/** A whole number in decimal; empty where the bridge names no amounts. */
+/** An amount is a whole number in decimal. It is empty if the bridge names no amounts. */
 const amount = z.string().regex(/^\d{0,100}$/)
 const text = z.string().max(MAX_TRANSFER_TEXT)
 
 /** What both chains have of one transfer. */
 const transferSchema = z.object({
   id: text,
-  /** Absent when the source does not have it. */
+  /** The amount that was sent. It is absent if the source chain does not have the transfer. */
   sent: amount.optional(),
   arrived: z.array(amount).max(MAX_TRANSFERS),
   refunded: z.array(amount).max(MAX_TRANSFERS),
-  /** Whether the source still waits for an acknowledgement or a timeout; absent where it never does. */
+  /** Whether the source still waits for an acknowledgement or a timeout. The field is absent where it never does. */
   isPending: z.boolean().optional(),
 })
 export type Transfer = z.infer<typeof transferSchema>
@@ -99,9 +100,12 @@ export type Transfer = z.infer<typeof transferSchema>
 /** One direction of a bridge at one moment. */
 export const bridgeStateSchema = z.object({
   transfers: z.array(transferSchema).max(2 * MAX_TRANSFERS),
-  /** Absent where they cannot be compared. */
+  /** The totals are absent if they cannot be compared. */
   totals: z.object({ locked: amount, issued: amount }).optional(),
-  /** The light clients that have expired: on which testnet, and from when to when, in the chain's time, they trusted their last header. */
+  /**
+   * The light clients that have expired. Each has its testnet, and the span of chain time in which it trusted its last
+   * header.
+   */
   expired: z
     .array(z.object({ id: text, testnet, from: z.number(), to: z.number() }))
     .max(2)
@@ -117,9 +121,9 @@ export const routeProgressSchema = z.strictObject({
   from: testnet.describe('The source.'),
   to: testnet.describe('The destination.'),
   sent: count.describe('Transfers that the source has.'),
-  arrived: count.describe('Those that were credited.'),
-  refunded: count.describe('Those that were refunded.'),
-  pending: count.describe('Those that await a payment or its acknowledgement.'),
+  arrived: count.describe('Transfers that were credited.'),
+  refunded: count.describe('Transfers that were refunded.'),
+  pending: count.describe('Transfers that await a payment or its acknowledgement.'),
   isStale: z.boolean().describe('Whether the last reading failed.'),
 })
 export type RouteProgress = z.infer<typeof routeProgressSchema>
@@ -142,7 +146,10 @@ export interface BridgeRoute {
 /** The time limit of a transfer. */
 export interface TransferLimit {
   readonly withinMs: number
-  /** Present if only the run shows how long a cut lasts. The limit then grows to `usualMs` plus that time, and stays below `mostMs`. */
+  /**
+   * This field is present if only the run shows how long a cut lasts. The limit then grows to `usualMs` plus that time,
+   * and stays below `mostMs`.
+   */
   readonly afterCut?: { readonly usualMs: number; readonly mostMs: number } | undefined
 }
 

@@ -2,7 +2,10 @@ import type { StackName } from './stacks.ts'
 
 export type BrowserTransport = 'websocket' | 'webrtc'
 
-/** How a browser can connect to a node, the preferred first. All stacks but gossipsub need mutual TLS, which pages lack. */
+/**
+ * The transports over which a browser can connect to a node, the preferred one first. All stacks but gossipsub need
+ * mutual TLS, which a web page cannot do.
+ */
 export const browserTransports: Readonly<Record<StackName, readonly BrowserTransport[]>> = {
   gossipsub: ['websocket', 'webrtc'],
   websocket: [],

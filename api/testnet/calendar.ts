@@ -6,7 +6,10 @@ import { longDuration, milliseconds } from '../values/units.ts'
 export const MAX_CALENDAR_ENTRIES = 32
 /** The sliding window in which a chain counts the blocks that a validator has missed. */
 export const SIGNING_WINDOW = 'signing-window'
-/** The newest blocks, below which every node may delete its own. Only these two names mean something to a verdict. */
+/**
+ * The number of newest blocks that a node keeps. It may delete older ones. Only this name and `signing-window` mean
+ * something to a verdict.
+ */
 export const RETAINED_BLOCKS = 'retained-blocks'
 /** The wait before a jailed validator may return. A search asks for a return only if it is short. */
 export const JAIL_TIME = 'jail'
@@ -55,7 +58,7 @@ const writtenEntrySchema = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'With `false` a run does not wait for the next boundary after its last fault. Faults can still aim at it, and the verdict names it. Default: `true`, except in the entries that a preset has by default.',
+      'With `false` a run does not wait for the next boundary after its last fault. Faults can still aim at that boundary, and the verdict names it. Default: `true`, except in the entries that a preset has by default.',
     ),
 })
 export type WrittenCalendarEntry = z.infer<typeof writtenEntrySchema>
@@ -73,7 +76,7 @@ export const calendarSchema = z
   })
 export type WrittenCalendar = Readonly<z.infer<typeof calendarSchema>>
 
-/** An entry as values. A time in `at` counts milliseconds since 1970. */
+/** An entry of the calendar with numbers in place of texts. A time in `at` counts milliseconds since 1970. */
 export const calendarEntrySchema = z.object({
   name: calendarName,
   unit: z.enum(['blocks', 'ms']),

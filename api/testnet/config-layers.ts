@@ -1,5 +1,6 @@
-// A node's configuration in layers: fields of the whole testnet, of its group, of the node, and its keys. Stored in full for
-// every node, the genesis alone would fill a cluster's database. Pure.
+// Splits a node's configuration into layers: the fields of the whole testnet, of its group and of the node, and its
+// keys. If every node's configuration were stored in full, the copies of the genesis alone would fill a cluster's
+// database. The code is pure.
 
 /** Some of the fields of a configuration. */
 export type ConfigLayer = Readonly<Record<string, unknown>>
@@ -8,11 +9,11 @@ export interface NodeLayers {
   readonly testnet: ConfigLayer
   readonly group: ConfigLayer
   readonly node: ConfigLayer
-  /** Secret: keys, accounts of load nodes, the password of a client, the administration token. */
+  /** The secrets: keys, the accounts of load nodes, the password of a client, and the administration token. */
   readonly keys: ConfigLayer
 }
 
-/** Later layers win; objects are merged field by field, everything else is replaced. */
+/** Merges the layers, of which later ones win. Objects are merged field by field, and everything else is replaced. */
 export function mergeLayers(...layers: readonly ConfigLayer[]): ConfigLayer {
   const merged: Record<string, unknown> = {}
   for (const layer of layers)
@@ -43,9 +44,10 @@ interface WholeConfig {
   readonly load?: { readonly accounts: unknown } | undefined
 }
 
-/** The layers of every node by its name; merging them gives the configuration again. */
+/** Returns the layers of every node by its name. Merging a node's layers gives its configuration again. */
 export function splitLayers(all: readonly WholeConfig[]): Map<string, NodeLayers> {
-  // A service replaces the lists in the testnet's layer, which must not depend on it. All else may contain its secrets.
+  // A service has other lists than the nodes, and the testnet's layer must not depend on them. The rest of a service's
+  // configuration may contain secrets, so all of it goes into the layer of the keys.
   const services = all.filter(config => 'service' in config)
   const configs = all.filter(config => !('service' in config))
   const open = new Map<string, { config: WholeConfig; plain: ConfigLayer; keys: ConfigLayer }>()
@@ -91,7 +93,7 @@ function withoutSecrets(config: WholeConfig): { plain: ConfigLayer; keys: Config
 const only = (value: ConfigLayer, fields: readonly string[]): ConfigLayer =>
   Object.fromEntries(fields.flatMap(field => (field in value ? [[field, value[field]]] : [])))
 
-/** The fields that have the same value in all. */
+/** Returns the fields that have the same value in all layers. */
 function shared(values: readonly ConfigLayer[]): ConfigLayer {
   const [first = {}, ...others] = values
   const common: Record<string, unknown> = {}
@@ -109,7 +111,7 @@ function shared(values: readonly ConfigLayer[]): ConfigLayer {
   return common
 }
 
-/** The fields of a value that differ from the layer below. */
+/** Returns the fields of a value that the layer below does not have. */
 function rest(value: ConfigLayer, below: ConfigLayer): ConfigLayer {
   const left: Record<string, unknown> = {}
   for (const [field, own] of Object.entries(value)) {

@@ -19,34 +19,32 @@ const contractSchema = z.strictObject({
     .max(63)
     .regex(/^[A-Za-z]\w*$/, 'expected letters, digits and underscores')
     .meta({ examples: ['Vault'] })
-    .describe('The name with which the types of its functions begin.'),
+    .describe('The name of the contract. The types of its functions begin with it.'),
   file: z
     .string()
     .max(512)
     .meta({ examples: ['./out/Vault.sol/Vault.json'] })
     .optional()
     .describe(
-      'A JSON file with its `abi` and `bytecode`, as Foundry and Hardhat write it, or with only an ABI. The path is relative to this file. Trellis puts the content in the place of this field when it reads the Testnet.',
+      'A JSON file with the `abi` and `bytecode`, as Foundry and Hardhat write it, or with only an ABI. The path is relative to this file. Trellis puts the content in the place of this field when it reads the Testnet.',
     ),
   abi: z
     .array(z.record(z.string(), draftValue))
     .max(MAX_ABI_ENTRIES)
     .optional()
-    .describe('Its ABI. Default: that in `file`.'),
+    .describe('The ABI of the contract. Default: that in `file`.'),
   bytecode: z
     .string()
     .max(MAX_BYTECODE_CHARS)
     .regex(/^0x([0-9a-fA-F]{2})+$/, 'expected 0x and hex digits, with all libraries linked')
     .optional()
-    .describe(
-      'The code that creates it, from which it is deployed unless it has an `address`. Default: that in `file`.',
-    ),
+    .describe('The creation code. Trellis deploys it unless the contract has an `address`. Default: that in `file`.'),
   address: z
     .string()
     .max(42)
     .regex(/^0x[0-9a-fA-F]{40}$/, 'expected 0x and 40 hex digits, in quotes')
     .optional()
-    .describe('Where the chain has it already.'),
+    .describe('The address of a contract that is already deployed.'),
 })
 
 export const generatorSettingsSchema = z.strictObject({
@@ -72,6 +70,10 @@ export type GeneratorSettings = z.infer<typeof generatorSettingsSchema>
 
 export const CONTRACTS_PATH = ['spec', 'load', 'generator', 'contracts'] as const
 
+/**
+ * Checks that each contract has a name of its own, an ABI, and either bytecode or an address. Its `file` must already
+ * have been read.
+ */
 export function checkGeneratorSettings({ contracts = [] }: GeneratorSettings = {}): RuleViolation[] {
   return contracts.flatMap(({ name, file, abi, bytecode, address }, index): RuleViolation | [] => {
     const path = [...CONTRACTS_PATH, index]

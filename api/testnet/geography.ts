@@ -2,14 +2,17 @@
 import type { Coordinates } from './places.ts'
 
 const EARTH_RADIUS_KM = 6_371
-/** Light in glass: c over the refractive index of fibre, 299.79 / 1.468. */
+/** The speed of light in glass, which is c divided by the refractive index of fibre: 299.79 / 1.468. */
 const FIBRE_KM_PER_MS = 204
-/** Cables follow coasts and land rights, not great circles. Least squares of log error over the 78 pairs named below. */
+/**
+ * Cables follow coasts and land rights, not great circles. The factor is a least-squares fit of the log error over the
+ * 78 pairs named below.
+ */
 const PATH_STRETCH = 1.58
-/** Last miles, routers and serialisation, whatever the distance. From the same fit. */
+/** Last miles, routers and serialisation add this time at any distance. It comes from the same fit. */
 const FLOOR_MS = 2.5
 
-/** Great-circle distance in kilometres (haversine). */
+/** Returns the great-circle distance in kilometres, by the haversine formula. */
 export function distanceKm(a: Coordinates, b: Coordinates): number {
   const radians = (degrees: number) => (degrees * Math.PI) / 180
   const latitude = radians(b.latitude - a.latitude)
@@ -21,7 +24,7 @@ export function distanceKm(a: Coordinates, b: Coordinates): number {
 }
 
 /**
- * Modelled one-way latency in milliseconds, to a tenth: 2.5 ms + 1.58 x great circle / (204 km/ms).
+ * Returns the modelled one-way latency in milliseconds, to a tenth: 2.5 ms + 1.58 x great circle / (204 km/ms).
  *
  * Against the one-way figures of CometBFT's AWS table (13 regions, 78 pairs, 2023-11-29) the error is 11 % in the
  * median, 32 % at the 90th percentile and 46 % at worst: Europe to Japan and Korea is really slower (cables go round

@@ -4,10 +4,10 @@ import { z } from 'zod'
 
 const symptoms = {
   'lost-transaction': 'an accepted transaction is in no block and no mempool',
-  'stuck-transaction': 'one stays in a mempool',
-  'executed-twice': 'one succeeds twice',
-  'executed-after-refusal': 'one succeeds although it was refused',
-  'double-spend': 'two conflicting ones succeed',
+  'stuck-transaction': 'a transaction stays in a mempool',
+  'executed-twice': 'a transaction succeeds twice',
+  'executed-after-refusal': 'a transaction succeeds although it was refused',
+  'double-spend': 'two conflicting transactions succeed',
   'wrong-receipt': 'a receipt contradicts its transaction',
   'wrong-commitment': 'the content of a block does not fit a hash or a sum in its header',
   'changed-result': 'two readings of a block have different results',
@@ -15,10 +15,11 @@ const symptoms = {
   'index-lost-at-crash':
     'a node finds no transaction of a block that it got just before it crashed, was killed or lost power',
   'index-lost-at-shutdown': 'the same for a block that it got during a clean shutdown, or just before it',
-  'confirmed-in-mempool': 'it says that a transaction of its blocks is still in its mempool',
-  'not-indexed': 'it does not find any other transaction of its blocks',
-  'found-above-head-after-crash': 'it finds one in a block that it lost in a crash, and that is still above its head',
-  'wrong-lookup': 'it names any other wrong block or result for one',
+  'confirmed-in-mempool': 'a node says that a transaction of its blocks is still in its mempool',
+  'not-indexed': 'a node does not find any other transaction of its blocks',
+  'found-above-head-after-crash':
+    'a node finds a transaction in a block that it lost in a crash, and that is still above its head',
+  'wrong-lookup': 'a node names any other wrong block or result for a transaction',
   'stale-read': 'a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node',
   'wrong-read': 'a read equals no such state',
   'wrong-events': 'the events of a range differ from those of its blocks',

@@ -1,5 +1,5 @@
-// Joins the calendar of a Testnet with the periods of its preset, so that the two cannot disagree. An entry of the calendar sets
-// the client's setting, and a setting in the file becomes an entry (ADR 21). Pure.
+// Joins the calendar of a Testnet with the periods of its preset, so that the two cannot disagree. An entry of the
+// calendar sets the client's setting, and a setting in the file becomes an entry (ADR 21). The code is pure.
 
 import { describePeriods } from '../../clients/families/specs.ts'
 import type { PeriodContext, PeriodSpec, PeriodValue } from '../../clients/spec/periods.ts'
@@ -28,12 +28,13 @@ export interface PresetPeriod extends PeriodSpec {
   readonly name: string
   /** The values that the groups give its setting. */
   readonly set: readonly PeriodValue[]
-  /** Its value without those and without an entry in the calendar. */
+  /** The value of the period if neither the groups nor the calendar set it. */
   readonly byDefault: PeriodValue | undefined
   /** The value that Trellis gives its setting. */
   readonly imposed: PeriodValue | undefined
 }
 
+/** Returns the periods and forks that the testnet's preset knows, each with what the Testnet says about it. */
 export function presetPeriods({ chain = {}, groups }: PeriodsSpec): PresetPeriod[] {
   const hasStateSync = groups.some(({ sync }) => sync === 'snapshot')
   const contexts = groups.map(({ client }): PeriodContext => ({ chain, client, hasStateSync }))
@@ -51,20 +52,26 @@ export function presetPeriods({ chain = {}, groups }: PeriodsSpec): PresetPeriod
   })
 }
 
-/** A file whose whole text the group gives loses every change of Trellis. */
+/**
+ * Returns the value that a group gives the setting. If the group replaces the whole text of the setting's file, every
+ * change of Trellis is lost, so the setting counts as turned off.
+ */
 function readSetting({ setting }: PeriodSpec, context: PeriodContext): PeriodValue | undefined {
   const isReplaced = setting && typeof valueAt(context.client, ['files', setting.file]) === 'string'
   return setting?.read(context) ?? (isReplaced ? NONE : undefined)
 }
 
-/** Returns the value in blocks or milliseconds; undefined if no calendar can have it. */
+/** Returns the value in blocks or milliseconds. Returns undefined if no calendar can have it. */
 export function measurePeriod({ field }: Pick<PeriodSpec, 'field'>, value: PeriodValue | undefined) {
   const [entry] = resolveCalendar(calendarSchema.safeParse({ period: { [field]: value } }).data)
   const amount = entry?.[field]
   return entry && amount !== undefined ? { unit: entry.unit, amount } : undefined
 }
 
-/** Where the groups differ, the first boundary counts. A window counts only if all have it, and then the longest does. */
+/**
+ * Returns the one value that stands for all groups. If they differ, the first boundary counts. A window counts only if
+ * all groups have it, and then the longest does.
+ */
 function valueOfAll(period: PresetPeriod, groups: number): PeriodValue | undefined {
   const amountOf = (value: PeriodValue): number => measurePeriod(period, value)?.amount ?? NONE
   const values = period.set.filter(value => amountOf(value) !== NONE).sort((a, b) => amountOf(a) - amountOf(b))
@@ -112,7 +119,10 @@ export function clientWithPeriods<Client>(spec: PeriodsSpec, client: Client): Cl
   return mergeLayers({ files: mergeLayers(...files) }, own) as Client
 }
 
-/** Returns the value of each `{calendar.NAME}`: a number of blocks or a height, or else seconds, for a time since 1970. */
+/**
+ * Returns the value of each `{calendar.NAME}`. It is a number of blocks, a height, a duration in seconds, or a time in
+ * seconds since 1970.
+ */
 export const calendarPlaceholders = (spec: PeriodsSpec): Record<string, string> =>
   Object.fromEntries(
     resolveCalendar(calendarOf(spec)).map(({ name, unit, every, lasts, at = 0 }) => [

@@ -31,7 +31,7 @@ export const promiseFields = {
   blocks: z
     .enum(blockSchedules)
     .describe(
-      'Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `leader`: one validator produces all blocks until another one replaces it, as in Raft. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin and with `exec.produce`, `duties` with `api: beacon`, `unknown` for exec.',
+      'Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: like `turns`, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `leader`: one validator produces all blocks until another one replaces it, as in Raft. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin and with `exec.produce`, `duties` with `api: beacon`, `unknown` for exec.',
     ),
   emptyBlocks: z
     .boolean()
@@ -49,7 +49,7 @@ export const promiseFields = {
     .max(100_000)
     .optional()
     .describe(
-      'Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. For `finality: checkpoints` or `reported` only. With `reported`, write it if the first final block takes more than half of `steadyState.within`. Default: three epochs with `blocks: duties`, otherwise measured before the faults.',
+      'Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. It applies only to `finality: checkpoints` and `reported`. With `reported`, write it if the first final block takes more than half of `steadyState.within`. Default: three epochs with `blocks: duties`, otherwise measured before the faults.',
     ),
   validators: z
     .enum(['fixed', 'changing'])
@@ -76,7 +76,7 @@ export const promiseFields = {
     .enum(['production', 'other'])
     .optional()
     .describe(
-      'What the timestamp of a block means. `production`: the moment at which it was produced. `other`: anything else, such as the time of a template or of an earlier vote; Trellis then uses the time at which it first saw the block. Default: `other` with `api: ethereum`, and with `api: bitcoin` unless `produce` marks the blocks; otherwise `production`.',
+      'What the timestamp of a block means. `production`: the moment at which it was produced. `other`: anything else, such as the time of a template or of an earlier vote. Trellis then uses the time at which it first saw the block. Default: `other` with `api: ethereum`, and with `api: bitcoin` unless `produce` marks the blocks; otherwise `production`.',
     ),
   prunes: z
     .boolean()
@@ -95,13 +95,13 @@ export const promiseFields = {
     .max(lossCauses.length)
     .optional()
     .describe(
-      'What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. `expiry`: transactions are valid only for a few blocks or seconds, and a fault on any node may have delayed this one. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, also `reorg` with `api: bitcoin`, otherwise `[restart]`.',
+      'The events after which a transaction that a node has accepted may be lost. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full. If that node is no validator, a refusal by any node counts. `reorg`: that node reverted blocks. `expiry`: transactions are valid only for a few blocks or seconds, and a fault on any node may have delayed this one. Trellis must have seen the event while the transaction waited, and before it was overdue. No event excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, also `reorg` with `api: bitcoin`, otherwise `[restart]`.',
     ),
   offersTransactionsOnce: z
     .boolean()
     .optional()
     .describe(
-      'Set `true` if a node announces a transaction only once, and not to peers that connect later. A transaction that waited during a fault, or before the nodes had recovered, then need not be included, unless the node that accepted it is a validator and has kept running. Default: `true` for bitcoin, otherwise `false`.',
+      'Set `true` if a node announces a transaction only once, and not to peers that connect later. A transaction that waited during a fault, or before the nodes had recovered, then need not be included. It must still be included if the node that accepted it is a validator and has kept running. Default: `true` for bitcoin, otherwise `false`.',
     ),
   blockWithin: duration({ min: '100ms' })
     .optional()
@@ -136,7 +136,7 @@ export const promiseFields = {
     .boolean()
     .optional()
     .describe(
-      "Set `false` if a sender pays another fee than its receipt shows, or if the chain takes a tax. A transfer may then cost more than its signed limit, and deliver less than its amount. An account's balance after each of its payments is then learned from reads, which must still agree with each other and with what it receives. Default: `true`.",
+      "Set `false` if a sender pays another fee than its receipt shows, or if the chain takes a tax. A transfer may then cost more than its signed limit, and deliver less than its amount. An account's balance after each of its payments is then learned from reads. These must still agree with each other and with what it receives. Default: `true`.",
     ),
   indexWithin: duration({ min: '100ms' })
     .optional()
@@ -165,7 +165,7 @@ export const promiseFields = {
     .max(32)
     .optional()
     .describe(
-      'Public bugs of the client. A failure with a listed symptom, on a node that ran a listed release, is reported as known: its check gets no tick, but the run can pass. Every other failure still counts. A list replaces that of the preset, so with `[]` these bugs fail a run. Default: for cometbft and cosmos, `index-lost-at-crash` and `index-lost-at-shutdown` of the releases that report 0.38 or 0.39; for btcd, `confirmed-in-mempool` of 0.26; otherwise none.',
+      'Public bugs of the client. A failure with a listed symptom, on a node that ran a listed release, is reported as known. Its check gets no tick, but the run can pass. Every other failure still counts. A list replaces that of the preset, so with `[]` these bugs fail a run. Default: for cometbft and cosmos, `index-lost-at-crash` and `index-lost-at-shutdown` of the releases that report 0.38 or 0.39; for btcd, `confirmed-in-mempool` of 0.26; otherwise none.',
     ),
   acceptGaps: z
     .array(z.string().max(80).regex(GAP_NAME, 'is not the id of a finding, such as `durability` or `service-NAME`'))
@@ -180,7 +180,7 @@ export const ownChainPromises: readonly string[] = ['blockWithin', 'respondsWith
 const promises = z.strictObject(promiseFields)
 export type ChainPromises = Readonly<z.infer<typeof promises>>
 
-/** `spec.chain.promises` of a Testnet. */
+/** The schema of `spec.chain.promises` in a Testnet. */
 export const promisesSpec = promises
   .partial()
   .describe(
@@ -201,6 +201,7 @@ const declared = {
   },
   exec: { promises: { blocks: 'unknown', finality: 'reported', repeatsTransactions: false } },
 } as const
+/** The default promises of each protocol and each standard API. */
 export const promisesOfProtocol = Object.fromEntries(
   namesIn(declared).map((name): [string, ChainPromises] => [
     name,
@@ -208,21 +209,21 @@ export const promisesOfProtocol = Object.fromEntries(
   ]),
 ) as Readonly<Record<Protocol | StandardApi, ChainPromises>>
 
-/** Whether votes of the quorum make blocks final, all the time in a healthy network. */
+/** Returns whether votes of the quorum make blocks final, all the time in a healthy network. */
 export const isFinalByVotes = (kind: FinalityKind): boolean => kind === 'checkpoints' || kind === 'instant'
 
-/** Whether a node may start again without its blocks, as far as Trellis knows. */
+/** Returns whether a node may start again without its blocks, as far as Trellis knows. */
 export const mayForgetBlocks = ({ survivesCrash }: Pick<ChainPromises, 'survivesCrash'>): boolean =>
   survivesCrash === 'nothing' || survivesCrash === 'unknown'
 
-/** Whether each block has a fixed time, which passes if its proposer is missing. */
+/** Returns whether each block has a fixed time, which passes if its proposer is missing. */
 export const hasSlots = ({ blocks }: Pick<ChainPromises, 'blocks'>): boolean =>
   blocks === 'slots' || blocks === 'duties'
 
-/** Whether validators produce in a rotation, so that a missing block is certain and not chance. */
+/** Returns whether validators produce in a rotation, so that a missing block is certain and not chance. */
 export const hasRotation = ({ blocks }: Pick<ChainPromises, 'blocks'>): boolean =>
   blocks === 'turns' || blocks === 'slots'
 
-/** Whether one validator may lead the others, so that their answers can depend on it. */
+/** Returns whether one validator may lead the others, so that their answers can depend on it. */
 export const mayHaveLeader = ({ blocks }: Pick<ChainPromises, 'blocks'>): boolean =>
   blocks === 'leader' || blocks === 'unknown'

@@ -26,7 +26,7 @@ export const presetFiles = namesIn(presetFileSpecs)
 export type PresetFile = (typeof presetFiles)[number]
 export const isPresetFile = (name: unknown): name is PresetFile => presetFiles.includes(name as PresetFile)
 
-/** Our presets that are code (ADR 24). */
+/** Our presets that are written as code, and not as files (ADR 24). */
 export const clientNames = namesIn(clientSpecs)
 export type ClientName = (typeof clientNames)[number]
 export const presetNames = [...clientNames, ...presetFiles] as const
@@ -47,11 +47,14 @@ export const MAX_FILE_CHARS = 262_144
 export const presetsFor = (protocol: Protocol): ClientName[] =>
   clientNames.filter(name => clientSpecs[name].protocol === protocol)
 
-/** Returns the preset that is code, if the group names one. A valid Testnet names no other, because files are resolved first. */
+/**
+ * Returns the preset that is code, if the group names one. A valid Testnet names no other, because files are resolved
+ * first.
+ */
 export const codePresetOf = (settings: ClientSettings | undefined): ClientName | undefined =>
   isPresetFile(settings?.preset) ? undefined : settings?.preset
 
-/** Returns the preset that a group runs, or its execution client; undefined for our own chain without one. */
+/** Returns the preset that a group runs, or its execution client. Returns undefined for our own chain without one. */
 export const clientNameOf = (
   {
     protocol = 'trellis',
@@ -71,7 +74,7 @@ const clientSettings = z.strictObject({
   from: clientText
     .optional()
     .describe(
-      'A file of `kind: Preset`: its path relative to this file, or the name of an npm package. The other fields and `spec.chain` override its fields. For a cluster, `trellis up` and `trellis plan --resolved` replace it with them (docs/guides/write-a-preset.md).',
+      'A file of `kind: Preset`: its path relative to this file, or the name of an npm package. The other fields and `spec.chain` override its fields. For a cluster, `trellis up` and `trellis plan --resolved` replace this field with the content of the preset (docs/guides/write-a-preset.md).',
     ),
   exec: execSettings
     .optional()
@@ -92,14 +95,14 @@ const clientSettings = z.strictObject({
   dataPaths: dataPathsSchema
     .optional()
     .describe(
-      'In a container or a pod: the folders besides `{home}` in which the client keeps data, so that faults of the disk and wipes reach them. On one machine the volumes of the image or of the Compose service count anyway. For a Compose service they may contain `{name}` and `{index}`, and `containers.dataPaths` names them for single nodes.',
+      'In a container or a pod: the folders besides `{home}` in which the client keeps data, so that faults of the disk and wipes reach them. On one machine the volumes of the image or of the Compose service count anyway. For a Compose service the paths may contain `{name}` and `{index}`, and `containers.dataPaths` names them for single nodes.',
     ),
   args: z
     .array(clientText)
     .max(64)
     .default([])
     .describe(
-      'Further arguments, after those of the preset or of `exec.command`. They, `env` and `files` may contain the placeholders of `exec.command`.',
+      'Further arguments, after those of the preset or of `exec.command`. The arguments, `env` and `files` may contain the placeholders of `exec.command`.',
     ),
   env: environment.default({}).describe('Environment variables of the client.'),
   files: z
@@ -113,10 +116,10 @@ export type ClientSettings = z.infer<typeof clientSettings>
 /** The settings of a group that names no client. */
 export const presetAlone: ClientSettings = clientSettings.parse({})
 
-/** The keyword of a schema that lists the names which the parser turns into its object. */
+/** A schema lists under this keyword the names that a file may write in place of its object. */
 export const SHORT_FORMS = 'x-short-forms'
 
-/** A name is short for `{ preset: NAME }`. */
+/** The schema of a group's `client`. A name is short for `{ preset: NAME }`. */
 export const client = z
   .preprocess((value, context) => {
     if (typeof value !== 'string') return value
@@ -128,6 +131,6 @@ export const client = z
     title: 'a client',
     examples: [...presetNames],
     description:
-      "The program that the nodes run, with a `chain.protocol` other than `trellis`, or their execution client (docs/guides/presets/README.md). A name is short for `{ preset: NAME }`. Default: the protocol's usual client.",
+      "The program that the nodes run. With the protocol `trellis`, it is their execution client (docs/guides/presets/README.md). A name is short for `{ preset: NAME }`. Default: the protocol's usual client.",
     [SHORT_FORMS]: presetNames,
   })

@@ -8,7 +8,7 @@ import type { LinkEntry, TestnetNetwork } from './testnet.ts'
 
 type Region = TestnetNetwork['regions'][number]
 
-/** The region's own coordinates, or those of its place, or of the place with its name. */
+/** Returns the region's own coordinates, or else those of its place, or else those of the place with its name. */
 function coordinatesOf({ name, place, latitude, longitude }: Region): Coordinates | undefined {
   if (latitude !== undefined && longitude !== undefined) return { latitude, longitude }
   return places.get(place ?? name)
@@ -16,7 +16,10 @@ function coordinatesOf({ name, place, latitude, longitude }: Region): Coordinate
 
 export const hasCoordinates = (region: Region): boolean => coordinatesOf(region) !== undefined
 
-/** How to read each property from an entry. Nodes apply permanent links themselves, so these are the properties of streams. */
+/**
+ * How to read each property from an entry. Nodes apply permanent links themselves, so these are the properties of
+ * streams.
+ */
 const values: {
   readonly [Name in Exclude<StreamProperty, 'drop' | 'reordering'>]: (entry: LinkEntry) => number | undefined
 } = {
@@ -30,8 +33,9 @@ const parsed = (text: string | undefined, parse: (text: string) => number): numb
   text === undefined ? undefined : parse(text)
 
 /**
- * The link from one region to another. Each property comes from the entry for this direction, else for the opposite one,
- * else for all links. Without a configured delay it is modelled from the distance: 0 within a region or for unknown places.
+ * Returns the link from one region to another. Each property comes from the entry for this direction, or else for the
+ * opposite direction, or else for all links. A delay that is not configured is modelled from the distance. It is 0
+ * within a region, and between unknown places.
  */
 export function regionLink(network: TestnetNetwork, from: string, to: string): Link {
   const all = network.links
@@ -44,11 +48,11 @@ export function regionLink(network: TestnetNetwork, from: string, to: string): L
     name,
     entries.map(read).find(value => value !== undefined),
   ])
-  const { delayMs = mapped(network, from, to), ...others }: Partial<Link> = Object.fromEntries(given)
+  const { delayMs = modelledDelayMs(network, from, to), ...others }: Partial<Link> = Object.fromEntries(given)
   return linkWith({ delayMs, ...others })
 }
 
-function mapped({ regions }: TestnetNetwork, from: string, to: string): number {
+function modelledDelayMs({ regions }: TestnetNetwork, from: string, to: string): number {
   if (from === to) return 0
   const [a, b] = [from, to]
     .map(name => regions.find(region => region.name === name))

@@ -15,12 +15,20 @@ export const HEIGHT_PLACEHOLDER = '{height}'
 const release = z.strictObject({
   command: clientText
     .optional()
-    .describe('Its program, in place of `client.command`: a name in PATH, or a path relative to this file.'),
+    .describe(
+      'The program of the release, in place of `client.command`: a name in PATH, or a path relative to this file.',
+    ),
   version: releaseVersion
     .optional()
-    .describe('Its version, in place of `client.version`, for the presets that have one. Not with `command`.'),
-  image: image.optional().describe('Its container image, in place of `client.image`.'),
-  args: z.array(clientText).max(32).optional().describe('Its further arguments, which follow `client.args`.'),
+    .describe(
+      'The version of the release, in place of `client.version`, for the presets that have one. Not with `command`.',
+    ),
+  image: image.optional().describe('The container image of the release, in place of `client.image`.'),
+  args: z
+    .array(clientText)
+    .max(32)
+    .optional()
+    .describe('Further arguments of the release, which follow `client.args`.'),
 })
 
 const halt = z.strictObject({
@@ -44,7 +52,7 @@ const halt = z.strictObject({
 
 export const releasesSchema = z.strictObject({
   previous: release.optional().describe("The release with which the nodes start. Default: the groups' `client`."),
-  next: release.optional().describe("The release that faults upgrade them to. Default: the groups' `client`."),
+  next: release.optional().describe("The release that faults upgrade the nodes to. Default: the groups' `client`."),
   sideBySide: z
     .boolean()
     .describe(
@@ -68,7 +76,7 @@ export const releasesSchema = z.strictObject({
 })
 export type Releases = z.infer<typeof releasesSchema>
 
-/** What a run knows of them. The builds stay with the testnet. */
+/** What a run knows of the releases. The builds themselves stay with the testnet. */
 export const releaseFactsSchema = releasesSchema.omit({ previous: true, next: true })
 export type ReleaseFacts = z.infer<typeof releaseFactsSchema>
 
@@ -79,7 +87,10 @@ interface GroupWithRelease {
   readonly release?: ReleaseName | undefined
 }
 
-/** Returns the `client` of a group with the release that its nodes start with; undefined if neither sets anything. */
+/**
+ * Returns the `client` of a group with the release that its nodes start with. Returns undefined if neither sets
+ * anything.
+ */
 export function startingClient(
   { releases }: { readonly releases?: Releases | undefined },
   { client, release = 'previous' }: GroupWithRelease,

@@ -7,9 +7,12 @@ export type Role = (typeof roleNames)[number]
 export const SERVICE_ROLE = 'service'
 export const isService = ({ role }: { readonly role?: string | undefined }): boolean => role === SERVICE_ROLE
 
-/** A twin has the key of a validator, and runs only during a fault `twins`. It is neither expected to answer nor judged. */
+/**
+ * Returns whether the role is `twin`. A twin has the key of a validator, and runs only during a fault `twins`. It is
+ * neither expected to answer nor judged.
+ */
 export const isTwin = ({ role }: { readonly role?: string }): boolean => role === 'twin'
-/** Whether a process counts for the heads and the conditions of its testnet. Twins and services do not. */
+/** Returns whether a process counts for the heads and the conditions of its testnet. Twins and services do not. */
 export const followsChain = (process: { readonly role?: string }): boolean => !isTwin(process) && !isService(process)
 export const TWIN_NOTE = 'runs only during a fault `twins`'
 
@@ -23,5 +26,8 @@ export const isProducer = ({ role }: { readonly role?: string | undefined }): bo
 /** Returns the words that select the nodes of this role. */
 export const roleWords = (role: string): readonly string[] => (isProducer({ role }) ? producerRoles : [role])
 
-/** Whether applications get this node when they name none. Seeds serve peers, and attackers lie. */
+/**
+ * Returns whether applications may get this node when they name none. They get no seed node, which serves peers, and no
+ * attacker, which lies.
+ */
 export const servesApplications = (node: { readonly role: string }): boolean => node.role === 'full' || isProducer(node)

@@ -1,8 +1,12 @@
-// `spec.scripts`: the files beside a Testnet's file that its commands need, so that pods have them too (docs/guides/kubernetes/own-image.md).
+// `spec.scripts`: the files beside a Testnet's file that its commands need, so that pods have them too
+// (docs/guides/kubernetes/own-image.md).
 import { z } from 'zod'
 
 export const MAX_SCRIPTS = 128
-/** `kubectl apply` keeps a copy of the Testnet in an annotation, which may have 256 KiB. */
+/**
+ * The scripts may have this size together, because `kubectl apply` keeps a copy of the Testnet in an annotation, which
+ * may have 256 KiB.
+ */
 export const MAX_SCRIPTS_BYTES = 200_000
 
 export const scriptsSchema = z
@@ -18,7 +22,7 @@ export const scriptsSchema = z
         .max(MAX_SCRIPTS_BYTES)
         .optional()
         .describe('The content. Default: `trellis up` and `trellis plan --resolved` read it from the file.'),
-      executable: z.boolean().optional().describe('Whether it can be run as a program. Default: `false`.'),
+      executable: z.boolean().optional().describe('Whether the file can be run as a program. Default: `false`.'),
     }),
   )
   .max(MAX_SCRIPTS)
@@ -27,7 +31,10 @@ export type ShippedScript = z.infer<typeof scriptsSchema>[number]
 /** The name of a script. Other relative paths in a command may be those of files that it creates. */
 export const SCRIPT_NAME = /\.([cm]?[jt]s|jar|p[ly]|rb|sh)$/
 
-/** Whether a word of a command is a path relative to its file: it begins with `./` or `../`, or is a program with a slash. */
+/**
+ * Returns whether a word of a command is a path relative to its file: it begins with `./` or `../`, or is a program
+ * with a slash.
+ */
 export const isPathWord = (word: string, index: number): boolean =>
   /^\.\.?\//.test(word) || (index === 0 && /^[^/].*\//.test(word))
 
@@ -40,7 +47,7 @@ export function pathParts(path: string): string[] {
   return parts
 }
 
-/** Whether a relative path is that of one of the scripts, or of a folder with one. */
+/** Returns whether a relative path is that of one of the scripts, or of a folder with one. */
 export function isAmongScripts(scripts: readonly Pick<ShippedScript, 'path'>[], path: string): boolean {
   const wanted = pathParts(path)
   return scripts.some(script => {

@@ -1,5 +1,5 @@
-// How a group names nodes that the team's own files describe: containers, the services of a Compose file, or pods. Before a
-// testnet is expanded, each selection is resolved into the group's `nodes` (testnet/selected.ts).
+// How a group names nodes that the team's own files describe: containers, the services of a Compose file, or pods.
+// Before a testnet is expanded, each selection is resolved into the group's `nodes` (testnet/selected.ts).
 import { z } from 'zod'
 
 const names = z.array(z.string().min(1).max(253)).min(1).max(256)
@@ -38,7 +38,7 @@ export const containerSelectionSchema = z
       )
       .optional()
       .describe(
-        "With `api: ethereum`, for a client whose API does not say which validator it is: by the name of each node, the file in its container that has only its validator's private key or address, in hex. Trellis reads it when the testnet starts and keeps only the address, so the keys may be new in every run.",
+        "With `api: ethereum`, for a client whose API does not say which validator it is. For each node by name, this is a file in its container with only its validator's private key or address, in hex. Trellis reads the file when the testnet starts and keeps only the address, so the keys may be new in every run.",
       ),
     dataPaths: z
       .record(z.string().max(253), dataPathsSchema)
@@ -61,11 +61,11 @@ export const podSelectionSchema = z
 export const MAX_COMPOSE_SERVICES = 64
 
 const otherService = z.strictObject({
-  name: z.string().max(63).describe('Its name in faults and verdicts.'),
-  neededBy: z.array(z.string().max(63)).max(256).describe('The nodes that depend on it or name its address.'),
-  uses: z.array(z.string().max(127)).max(1_024).optional().describe('For one of `relayers`: what it uses.'),
+  name: z.string().max(63).describe('The name of the service in faults and verdicts.'),
+  neededBy: z.array(z.string().max(63)).max(256).describe('The nodes that depend on the service or name its address.'),
+  uses: z.array(z.string().max(127)).max(1_024).optional().describe('For one of `relayers`: what the service uses.'),
   mayFinish: z.boolean().describe('Whether its restart policy lets it end with exit code 0.'),
-  allowsExits: z.boolean().describe('Whether `allowExits` names it.'),
+  allowsExits: z.boolean().describe('Whether `allowExits` names the service.'),
   sharesNetwork: z.boolean().describe('Whether another container has the same network namespace.'),
 })
 export type OtherService = z.infer<typeof otherService>
@@ -78,7 +78,7 @@ export const composeSchema = z
     services: names
       .optional()
       .describe(
-        'If several Testnets have the same `files`: the services besides its nodes that belong to this one. By default, a service belongs to the last Testnet that it needs, by `depends_on` or an address, or else to the first that needs it. Testnets are ordered by `dependsOn`, and then by name.',
+        'If several Testnets have the same `files`: the services that belong to this Testnet besides its nodes. By default, a service belongs to the last Testnet that it needs, by `depends_on` or an address, or else to the first that needs it. Testnets are ordered by `dependsOn`, and then by name.',
       ),
     relayers: z
       .record(z.string().max(63), names)

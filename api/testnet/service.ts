@@ -1,4 +1,5 @@
-// `spec.services`: programs that run beside the chain, such as indexers, relayers and load balancers (docs/guides/services.md).
+// `spec.services`: programs that run beside the chain, such as indexers, relayers and load balancers
+// (docs/guides/services.md).
 
 import { z } from 'zod'
 import { OWN_NODE } from '../../foundation/programs/own-node-word.ts'
@@ -19,17 +20,17 @@ export const OUTPUTS_FILE = 'outputs.json'
 export const MAX_DIFFERENCES = 8
 export const MAX_READING_CHARS = 400
 
-/** Whether a name ends with a number, as that of every node does and that of no service. */
+/** Returns whether a name ends with a number, as that of every node does and that of no service. */
 export const isNodeName = (name: string): boolean => /-\d+$/.test(name)
 
-/** Whether a placeholder stands for a variable of `trellis env`, which is known only once a node answers. */
+/** Returns whether a placeholder stands for a variable of `trellis env`, which is known only once a node answers. */
 export const isVariableName = (name: string): boolean => name.startsWith('TRELLIS_')
 
 /** Returns the first placeholder in these texts that names a variable which does not exist. */
 export const findUnknownVariable = (texts: unknown, variables: object): string | undefined =>
   placeholdersIn(texts).find(name => isVariableName(name) && !(name in variables))
 
-/** Returns the variables of an environment that an error offers. The first account stands for all. */
+/** Returns the names of the variables that an error message suggests. Of the accounts, it names only the first. */
 export const variablesToSuggest = (env: object): string[] =>
   Object.keys(env).filter(name => isVariableName(name) && !/_ACCOUNT_[1-9]/.test(name))
 
@@ -39,8 +40,8 @@ const { command, prepare, stopTimeout, stopSignal, cleanExitCodes, alarms } = ex
 export const progressSchema = userRequestSchema.extend({
   command: command.describe('A command that prints the answer, instead of a request. It must end within 3s.'),
   height: expression('The height of the newest block that the service has processed.'),
-  hash: expression('The hash of that block.'),
-  pending: expression('The number of jobs that it has not finished.'),
+  hash: expression('The hash of the newest block that the service has processed.'),
+  pending: expression('The number of jobs that the service has not finished.'),
 })
 export const progressFields = ['height', 'hash', 'pending'] as const
 
@@ -49,7 +50,7 @@ export const compareSchema = z.strictObject({
   node: userRequestSchema.describe('The request to the endpoint `rpc` of its node.'),
 })
 
-/** Whether one of these requests names the height that the service has reached. */
+/** Returns whether one of these requests names the height that the service has reached. */
 export const isPinned = (compare: Partial<z.infer<typeof compareSchema>> | undefined): boolean =>
   /\$height\b|\{height\}/.test(JSON.stringify(compare ?? {}))
 
@@ -69,11 +70,11 @@ export const serviceSchema = z.strictObject({
     .union([nodeName, z.array(nodeName).min(1).max(MAX_USED_NODES)], { error: 'expected a node, or a list of nodes' })
     .meta({
       description:
-        'The node that it uses, such as `rpc-0`, or a list. TRELLIS_RPC_URL leads to the first node. The list may also name other services, and nodes or services of other Testnets in the file, such as `hub/validator-0` (docs/guides/several-chains.md). The service starts when they are ready.',
+        'The node that the service uses, such as `rpc-0`, or a list. TRELLIS_RPC_URL leads to the first node. The list may also name other services, and nodes or services of other Testnets in the file, such as `hub/validator-0` (docs/guides/several-chains.md). The service starts when they are ready.',
     }),
   image: image
     .optional()
-    .describe('The container image in which it runs. It is required if the nodes are containers or pods.'),
+    .describe('The container image in which the service runs. It is required if the nodes are containers or pods.'),
   env: environment.optional().describe('Further environment variables.'),
   files: z
     .record(clientPath, z.string().max(MAX_FILE_CHARS))
@@ -83,10 +84,10 @@ export const serviceSchema = z.strictObject({
     .record(shortName, z.int())
     .optional()
     .describe(
-      'Its TCP ports by name, outside of 17400 to 17999. It must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.',
+      'The TCP ports of the service by name, outside of 17400 to 17999. The service must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.',
     ),
   prepare: prepare.describe(
-    'Commands that run in order before its first start, and again after a wipe. The fields of an `outputs.json` that they write become variables for others: `address` of the service `deploy` is TRELLIS_DEPLOY_ADDRESS.',
+    'Commands that run in order before the first start of the service, and again after a wipe. The fields of an `outputs.json` that they write become variables for others: `address` of the service `deploy` is TRELLIS_DEPLOY_ADDRESS.',
   ),
   progress: progressSchema
     .optional()
@@ -103,11 +104,11 @@ export const serviceSchema = z.strictObject({
     .describe(
       'Time limit for the first answer to `progress` after a start, and for each command of `prepare`. Default: `25s` for the answer, `5m` for a command.',
     ),
-  stopTimeout: stopTimeout.describe('How long it may take to end after its `stopSignal`. Default: `30s`.'),
-  stopSignal: stopSignal.describe('The signal that asks it to shut down. Default: `SIGTERM`.'),
+  stopTimeout: stopTimeout.describe('How long the service may take to end after its `stopSignal`. Default: `30s`.'),
+  stopSignal: stopSignal.describe('The signal that asks the service to shut down. Default: `SIGTERM`.'),
   cleanExitCodes,
   alarms: alarms.describe(
-    'The lines of its output that fail a run, as in `client.exec.alarms` (docs/guides/assertions.md).',
+    'The lines of the output that fail a run, as in `client.exec.alarms` (docs/guides/assertions.md).',
   ),
   ...podSettings,
 })
@@ -115,7 +116,10 @@ export type ServiceSettings = z.infer<typeof serviceSchema>
 
 const usedInOwnTestnet = ({ uses }: Pick<ServiceSettings, 'uses'>) => [uses].flat().filter(name => !name.includes('/'))
 
-/** Returns the nodes of its own testnet that a service uses. One of a Compose project uses only nodes, which may have any name. */
+/**
+ * Returns the nodes of its own testnet that a service uses. A service of a Compose project uses only nodes, which may
+ * have any name.
+ */
 export const usedNodesOf = (service: Pick<ServiceSettings, 'uses'>): string[] =>
   usedInOwnTestnet(service).filter(name => isNodeName(name) || 'neededBy' in service)
 
@@ -127,10 +131,14 @@ export const usedServicesOf = (service: Pick<ServiceSettings, 'uses'>): string[]
 export const serviceCommand = ({ command }: Pick<ServiceSettings, 'command'>): string[] =>
   command ?? [OWN_NODE, '-e', 'setInterval(Date.now, 1e9)']
 
-/** Returns the name of the port to which the requests of `progress` and `compare` go; undefined when that is not clear. */
+/**
+ * Returns the name of the port to which the requests of `progress` and `compare` go. Returns undefined when that is not
+ * clear.
+ */
 export function requestPortOf({ ports = {} }: Pick<ServiceSettings, 'ports'>): string | undefined {
   const names = Object.keys(ports)
-  return names.includes('api') ? 'api' : names.length === 1 ? names[0] : undefined
+  if (names.includes('api')) return 'api'
+  return names.length === 1 ? names[0] : undefined
 }
 
 const text = z.string().max(MAX_READING_CHARS)
@@ -146,7 +154,10 @@ export type ReadingFailure = z.infer<typeof failureSchema>
 
 /** What a sidecar has just read of its service: the answer to GET /v1/service on its administration port. */
 export const readingSchema = z.object({
-  /** With a node and a `hash`, `height` is that of this block on its chain, and absent when it has no such block. */
+  /**
+   * If the reading has a node and a `hash`, `height` is the height of that block on the node's chain. It is absent if
+   * the node has no such block.
+   */
   progress: z
     .object({
       height: z.int().min(0).optional(),

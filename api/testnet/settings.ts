@@ -6,9 +6,9 @@ import { duration, milliseconds } from '../values/units.ts'
 import type { StackName } from './stacks.ts'
 
 /**
- * The built-in layer. Degrees as go-libp2p-pubsub has them, heartbeat as in Ethereum's consensus layer,
- * connection limits as in Bitcoin (8 full-relay outbound, 125 in all). A miner's weight is 100 so that the lottery's
- * whole-number difficulty stays fine-grained with a few miners and short intervals.
+ * The built-in layer of settings. The degrees are those of go-libp2p-pubsub, the heartbeat is that of Ethereum's
+ * consensus layer, and the connection limits are those of Bitcoin (8 full-relay outbound, 125 in all). A miner's weight
+ * is 100, so that the lottery's whole-number difficulty stays fine-grained with a few miners and short intervals.
  */
 export const builtInSettings: Settings = {
   region: undefined,
@@ -161,7 +161,7 @@ export interface Settings {
   }
 }
 
-/** The built-in layer of a network: with a static topology, nodes do not look for further peers. */
+/** Returns the built-in layer for a network. With a static topology, nodes do not look for further peers. */
 export function builtInSettingsOf({ stack, topology }: NetworkKind): Settings {
   const { limits } = builtInSettings
   if (topology.shape !== 'discovered') {
@@ -177,7 +177,7 @@ interface NetworkKind {
   readonly topology: { readonly shape: string }
 }
 
-/** The settings after one more layer. */
+/** Returns the settings after one more layer is applied. */
 export function mergeSettings(below: Settings, layer: SettingsLayer): Settings {
   const { heartbeat, fanoutTtl, ...degrees } = layer.network?.gossipsub ?? {}
   return {
@@ -195,7 +195,7 @@ export function mergeSettings(below: Settings, layer: SettingsLayer): Settings {
   }
 }
 
-/** `below` with the fields that `layer` defines. */
+/** Returns `below` with the fields that `layer` defines. */
 function overlay<T extends object>(below: T, layer: { readonly [K in keyof T]?: T[K] | undefined }): T {
   return { ...below, ...Object.fromEntries(Object.entries(layer).filter(([, value]) => value !== undefined)) }
 }

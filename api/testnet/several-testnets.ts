@@ -1,7 +1,8 @@
-// The Testnets of one file, and which of them need each other (ADR 26). Pure.
+// The Testnets of one file, and which of them need each other (ADR 26). The code is pure.
 
 import { z } from 'zod'
 import { dependencyOrder } from '../../foundation/dependency-order.ts'
+import { required } from '../../foundation/required.ts'
 import { toVariables } from '../access.ts'
 import type { Testnet } from './testnet.ts'
 
@@ -17,20 +18,20 @@ export const usedProcessSchema = z.object({ testnet: z.string(), name: z.string(
 export type UsedProcess = z.infer<typeof usedProcessSchema>
 
 const address = z.object({ host: z.string(), port: z.int() })
-/** It carries each connection from `at`, where the programs dial, to a port of another testnet. */
+/** A relay carries each connection from `at`, where the programs dial, to a port of another testnet. */
 export const testnetRelaySchema = z.object({ testnet: z.string(), at: address, to: address })
 export type TestnetRelay = z.infer<typeof testnetRelaySchema>
-/** The path of the link rows of those relays, on the administration port of a pod. */
+/** The route for the link rules of those relays, on the administration port of a pod. */
 export const RELAY_ROWS_ROUTE = '/v1/relay-rows'
 
-/** Returns the names that have a testnet. */
+/** Returns the names that have the form `TESTNET/NAME`, split into their parts. */
 export const foreignNamesIn = (names: string | readonly string[] = []): ForeignName[] =>
   [names].flat().flatMap(text => {
     const [, testnet, name] = /^([^/]*)\/(.*)$/.exec(text) ?? []
-    return testnet === undefined ? [] : { testnet, name: name! }
+    return testnet === undefined || name === undefined ? [] : { testnet, name }
   })
 
-/** `by`: the service that uses it; absent where the chain depends on it. */
+/** `by` is the service that uses the name. It is absent if the chain itself depends on it. */
 export type ForeignUse = ForeignName & { readonly by?: string }
 
 /** Returns all that the nodes and services of a testnet use of others. */
@@ -55,8 +56,9 @@ export const namedTestnets = (testnet: Pick<Testnet, 'spec'>): string[] => [
 ]
 
 /**
- * Returns the others that the testnet names, or that name it, directly or not, sorted by name. A cluster has no files, so there these
- * belong together. The specs need to have passed only the API server's schema.
+ * Returns the other testnets that are linked with this one, sorted by name. Two testnets are linked if one names the
+ * other, directly or through further ones. A cluster has no files, so there the links say which testnets belong
+ * together. The specs need to have passed only the API server's schema.
  */
 export function linkedTestnets<
   Document extends { readonly metadata: { readonly name: string }; readonly spec?: unknown },
@@ -70,7 +72,9 @@ export function linkedTestnets<
     .sort((a, b) => a.metadata.name.localeCompare(b.metadata.name))
 }
 
-/** Returns the names of the testnets that must run before this one starts. Within a project, Compose keeps the order. */
+/**
+ * Returns the names of the testnets that must run before this one starts. Within a project, Compose keeps the order.
+ */
 export function startsAfter({ metadata, spec }: Testnet): string[] {
   const first = spec.compose?.startedBy
   return first ? [first].filter(name => name !== metadata.name) : neededTestnets({ spec })
@@ -95,7 +99,7 @@ export function joinTestnets<Document extends { readonly metadata: { readonly na
   all: readonly Document[],
   name?: string,
 ): Document {
-  const first = all.find(({ metadata }) => metadata.name === name) ?? all[0]!
+  const first = all.find(({ metadata }) => metadata.name === name) ?? required(all[0], 'the first testnet')
   return all.length > 1 ? { ...first, others: all.filter(each => each !== first) } : first
 }
 
@@ -121,5 +125,5 @@ export const variablesOfOther = (testnet: string, variables: Readonly<Record<str
 /** Tells whether a placeholder names a variable of a testnet on which this one depends. */
 export const isOfDependency = (placeholder: string, { dependsOn }: Testnet['spec']): boolean =>
   foreignNamesIn(dependsOn).some(({ testnet }) =>
-    placeholder.startsWith(Object.keys(variablesOfOther(testnet, { '': '' }))[0]!),
+    Object.keys(variablesOfOther(testnet, { '': '' })).some(prefix => placeholder.startsWith(prefix)),
   )

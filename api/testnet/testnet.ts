@@ -31,14 +31,14 @@ export const MAX_NODES = 5_000
 const MAX_REGIONS = 64
 /** Both ends of a static peering list each other, and a node's configuration lists at most this many. */
 export const MAX_STATIC_PEERS = 64
-/** Highest height at which a group may join: years of the fastest chain. */
+/** The highest height at which a group may join. The fastest chain takes years to reach it. */
 const MAX_JOIN_HEIGHT = 1_000_000_000
-/** Funded accounts from which chaos experiments send their workload. */
+/** The number of funded accounts from which experiments send their workload. */
 export const FUNDED_RUN_ACCOUNTS = 64
-/** On our own chain the last of them are left to applications. */
+/** On Trellis' own chain, this many of the last funded accounts are left to applications. */
 export const APPLICATION_ACCOUNTS = 8
 
-/** Short enough that a DNS label can hold it with the group's name, an index and a revision. */
+/** A testnet's name is short enough to fit into a DNS label together with a group's name, an index and a revision. */
 export const MAX_TESTNET_NAME = 30
 const testnetName = leadingName(MAX_TESTNET_NAME, 'quickstart')
 const groupName = objectName(20, 'miners')
@@ -71,7 +71,7 @@ const chain = z.strictObject({
     .enum(consensuses)
     .optional()
     .describe(
-      `Structure of Trellis' own chain. \`chain\`: one block of each height counts. \`dag\`: a block also merges blocks that were produced in parallel; needs the stack ${DAG_STACK}. Default: \`dag\` with that stack, otherwise \`chain\`.`,
+      `Structure of Trellis' own chain. \`chain\`: one block of each height counts. \`dag\`: a block also merges blocks that were produced in parallel. It needs the stack ${DAG_STACK}. Default: \`dag\` with that stack, otherwise \`chain\`.`,
     ),
   blockInterval: duration({ min: '50ms', max: '1h' })
     .optional()
@@ -89,7 +89,7 @@ const chain = z.strictObject({
       quorum: fraction()
         .default('2/3')
         .describe(
-          "Share of the validators' weight whose votes justify a checkpoint. `2/3` is safe while less than a third of the weight is faulty. With `1/2` or less, the sides of a partition can finalize conflicting blocks; use that for experiments with `expect: apart`. With `protocol: exec` the field changes nothing in your chain, and tells the verdict which quorum it has. There `1/2` means more than half, as in Raft.",
+          "Share of the validators' weight whose votes justify a checkpoint. `2/3` is safe while less than a third of the weight is faulty. With `1/2` or less, the sides of a partition can finalize conflicting blocks. Use that for experiments with `expect: apart`. With `protocol: exec` the field changes nothing in your chain, and tells the verdict which quorum it has. There `1/2` means more than half, as in Raft.",
         ),
     })
     .prefault({})
@@ -190,7 +190,7 @@ const network = z.strictObject({
         .enum(topologies)
         .default('discovered')
         .describe(
-          `\`discovered\`: nodes find each other through a group of role \`bootstrap\`; clients of other projects without such a group get \`full\`. The other shapes give each node fixed peers. \`full\`: all others. \`ring\`: its two neighbours. \`star\`: the first node. \`random\`: at least \`degree\` others. \`full\` and \`star\` allow ${MAX_STATIC_PEERS + 1} nodes.`,
+          `\`discovered\`: nodes find each other through a group of role \`bootstrap\`. Clients of other projects without such a group get \`full\`. The other shapes give each node fixed peers. \`full\`: all others. \`ring\`: its two neighbours. \`star\`: the first node. \`random\`: at least \`degree\` others. \`full\` and \`star\` allow ${MAX_STATIC_PEERS + 1} nodes.`,
         ),
       degree: z
         .int()
@@ -248,7 +248,7 @@ const joins = z.strictObject({
 const pod = podSchema
   .optional()
   .describe(
-    "On Kubernetes: the placement, labels and annotations of the pods (docs/guides/kubernetes/platform.md), and what their images need (docs/guides/kubernetes/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs.",
+    "On Kubernetes: the placement, labels and annotations of the pods (docs/guides/kubernetes/platform.md), and what their images need (docs/guides/kubernetes/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart. Every other field replaces theirs.",
   )
 
 const group = z.strictObject({
@@ -302,7 +302,7 @@ const group = z.strictObject({
     .max(64)
     .optional()
     .describe(
-      'The groups whose nodes these nodes dial, such as the sentries of validators. Their only other peers are the nodes of groups that list this group. Needs a `network.topology.shape` other than `discovered`, which connects the groups without this field. Default: the peers of the topology.',
+      'The groups whose nodes these nodes dial, such as the sentries of validators. Their only other peers are the nodes of groups that list this group. Needs a `network.topology.shape` other than `discovered`. That topology connects the groups without this field. Default: the peers of the topology.',
     ),
   image: image.optional().describe('The container image of this group. Default: `spec.image`.'),
   client: client.optional(),
@@ -329,10 +329,13 @@ const loadLimit = z.strictObject({
     .regex(/^[0-9]+$/, 'expected a whole number in quotes, for example "1000000"')
     .optional()
     .describe(
-      "Maximum that the transactions and the funding of their accounts may cost together, as a whole number of the chain's smallest unit, in quotes. Each counts with the most that it can cost. On an EVM, up to half of it moves to accounts derived from the first key, and stays there for later runs. Required where nodes that already run have `exec.accounts`. Trellis cannot know the cost of an `exec.submit`.",
+      "The most that the transactions and the funding of their accounts may cost together. Write a whole number of the chain's smallest unit, in quotes. Each transaction counts with the most that it can cost. On an EVM, up to half of the limit moves to accounts derived from the first key, and stays there for later runs. Required where nodes that already run have `exec.accounts`. Trellis cannot know the cost of an `exec.submit`.",
     ),
 })
-/** No other amount is small in every unit. */
+/**
+ * The default limit on nodes that already run. It allows no fees, because no other amount is small in the unit of every
+ * chain.
+ */
 export const attachedLoadLimit = loadLimit.parse({ fees: '0' })
 
 const load = z.strictObject({
@@ -361,24 +364,31 @@ const load = z.strictObject({
   generator: generatorSettingsSchema
     .optional()
     .describe(
-      'What the fault `transactions` generates (docs/guides/transactions.md). Nodes that already run get such transactions only if this field is written, if only as `{}`.',
+      'What the fault `transactions` generates (docs/guides/transactions.md). Nodes that already run get such transactions only if this field is written. `{}` is enough.',
     ),
 })
 export const builtInLoad = load.parse({})
-/** Clients that share the load where no group has the role `load`. Each needs its accounts in the genesis. */
+/**
+ * If no group has the role `load`, at most this many clients share the load. Each needs its accounts in the genesis.
+ */
 export const MAX_DEFAULT_SENDERS = 16
-/** Whether the nodes of a group are among those: they run from the start, and are more than an address to dial. */
+/**
+ * Returns whether a group's nodes may send the load when no group has the role `load`. Seed nodes, twins and nodes that
+ * join later do not.
+ */
 export const sendsByDefault = ({ role, joins }: Pick<TestnetGroup, 'role' | 'joins'>): boolean =>
   role !== 'bootstrap' && role !== 'twin' && !joins
 
 const nodeDifferences = ['timeZone', 'cores', 'cache'] as const
 export type NodeDifference = (typeof nodeDifferences)[number]
 
-/** Returns the kinds of differences that the nodes of a testnet can get. Those that somebody else has started get none. */
+/**
+ * Returns the kinds of differences that the nodes of a testnet can get. Those that somebody else has started get none.
+ */
 export const possibleDifferences = (spec: Parameters<typeof isAttached>[0]): NodeDifference[] =>
   isAttached(spec) ? [] : [...nodeDifferences]
 
-/** Whether Trellis starts the nodes, and so can trace them from their first instruction on. */
+/** Returns whether Trellis starts the nodes, and so can trace them from their first instruction on. */
 export const canHaveCoverage = (spec: Parameters<typeof isAttached>[0]): boolean => !isAttached(spec)
 
 export const testnetSpecSchema = z.strictObject({
@@ -440,12 +450,12 @@ export const testnetSpecSchema = z.strictObject({
     .max(MAX_BRIDGES)
     .optional()
     .describe(
-      'The ways on which money moves between the Testnets of this file. Each run sends transfers over them, and checks that every one arrived once or was refunded (docs/guides/several-chains.md).',
+      'The routes over which funds move between the Testnets of this file. Each run sends transfers over them, and checks that every one arrived once or was refunded (docs/guides/several-chains.md).',
     ),
   scripts: scriptsSchema
     .optional()
     .describe(
-      'Files from your machine that are copied into the containers or pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports, so list only others (docs/guides/kubernetes/own-image.md).',
+      'Files from your machine that are copied into the containers or pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports. List only other files (docs/guides/kubernetes/own-image.md).',
     ),
   load: load
     .optional()
@@ -458,7 +468,7 @@ export const testnetSpecSchema = z.strictObject({
         .boolean()
         .optional()
         .describe(
-          'With `true` network faults act on real packets in the kernel, and clients of other projects connect to each other directly, also over UDP. With `false` they connect through TCP relays, and on one machine they can also reach the internet. Default: the kernel is used on Linux with user namespaces, and in a cluster with net agents (docs/guides/kubernetes/real-packets.md). A cluster without agents refuses `true`.',
+          'With `true` network faults act on real packets in the kernel, and clients of other projects connect to each other directly, also over UDP. With `false` they connect through TCP relays, and on one machine they can also reach the internet. Default: the kernel is used on Linux with user namespaces, and in a cluster with net agents (docs/guides/kubernetes/real-packets.md). A cluster without net agents refuses `true`.',
         ),
       watchWrites: z
         .boolean()
@@ -470,7 +480,7 @@ export const testnetSpecSchema = z.strictObject({
         .boolean()
         .optional()
         .describe(
-          "With `true` Trellis notes which of each client's own code runs, from its first start on, and the verdict of each run reports that. It needs no other build of the client. Default: true when `chaos run --coverage` or a search starts the testnet (docs/guides/coverage.md).",
+          "With `true` Trellis notes which parts of each client's own code run, from its first start on. The verdict of each run reports them. It needs no other build of the client. Default: true when `chaos run --coverage` or a search starts the testnet (docs/guides/coverage.md).",
         ),
       coveredPackages: z
         .array(z.string().min(1).max(256))
@@ -517,9 +527,15 @@ export const testnetSchema = z
     spec: testnetSpecSchema.describe('The chain, the network and the nodes to run.'),
   })
   .describe('A blockchain test network, which runs on one machine or on Kubernetes.')
-/** The key of the releases that earlier runs have left single nodes on. It is a symbol, so that no file gets that field. */
+/**
+ * Under this key a Testnet has the releases on which earlier runs have left single nodes. It is a symbol, so that the
+ * field never gets into a file.
+ */
 export const keptReleases = Symbol('keptReleases')
-/** `others` are the further Testnets of its file, which start and stop with it (several-testnets.ts). No document has that field. */
+/**
+ * `others` are the further Testnets of its file, which start and stop with it (several-testnets.ts). No document has
+ * that field.
+ */
 export type Testnet = z.infer<typeof testnetSchema> & {
   readonly others?: readonly Testnet[]
   readonly [keptReleases]?: ReadonlyMap<string, ReleaseName>
@@ -548,14 +564,20 @@ export const protocolOf = ({ chain }: { readonly chain: Pick<Testnet['spec']['ch
 export const seedOf = ({ metadata, spec }: Pick<Testnet, 'metadata' | 'spec'>): string =>
   String(spec.seed ?? metadata.name)
 
-/** Whether each node is a client of another project, or has one as its execution client. */
+/** Returns whether each node is a client of another project, or has one as its execution client. */
 export const runsClients = ({ chain }: Pick<Testnet['spec'], 'chain'>): boolean =>
   protocolOf({ chain }) !== 'trellis' || chain.execution !== undefined
 
-/** The `degree` for nodes with seeds that are too many for `full`. Only the nodes in front of execution clients dial these peers. */
+/**
+ * The `degree` of a testnet with seed nodes that is too large for `full`. Only the built-in nodes in front of execution
+ * clients dial these peers.
+ */
 const SEEDED_DEGREE = 8
 
-/** Which nodes are connected. Clients of other projects do not look for peers: by default each is connected to all others. */
+/**
+ * Returns which nodes are connected. Clients of other projects do not look for peers, so by default each is connected
+ * to all others.
+ */
 export function topologyOf({
   chain,
   network,

@@ -1,4 +1,5 @@
-// Hashes of blocks and ids of transactions. They stay in the notation of the client, such as hex, base58, base64 or a number.
+// Hashes of blocks and ids of transactions. They stay in the notation of the client, such as hex, base58, base64 or a
+// number.
 
 export const MAX_HASH_CHARS = 256
 const SHOWN_CHARS = 10
@@ -11,8 +12,9 @@ export function hashKey(hash: string): string {
 }
 
 /**
- * Returns a part of a hash that tells it from others, and that a search in the client's log finds. That is its start, unless many hashes
- * may share it, as with the zeros of a proof of work, a padded number or a fixed prefix. Then it is its end, after an ellipsis.
+ * Returns a part of a hash that distinguishes it from others, and that a search in the client's log finds. Usually that
+ * is its start. If many hashes may share the start, as with the zeros of a proof of work, a padded number or a fixed
+ * prefix, it is an ellipsis and the end.
  */
 export function shortHash(hash: string, chars = SHOWN_CHARS): string {
   if (hash.length <= SHOWN_CHARS) return hash

@@ -1,4 +1,4 @@
-// Amounts of processor time and memory in Kubernetes' notation ("quantities").
+// Amounts of CPU time and memory in Kubernetes' notation ("quantities").
 import { z } from 'zod'
 import { MAX_UNIT_CHARS, matched, RANGE, type Range, type UnitRange } from './units.ts'
 
@@ -9,19 +9,19 @@ const memoryPattern = /^(\d+|\d+(\.\d{1,3})?(k|M|G|T|Ki|Mi|Gi|Ti))$/
 const decimal = ['', 'k', 'M', 'G', 'T'] as const
 const binary = ['', 'Ki', 'Mi', 'Gi', 'Ti'] as const
 
-/** The number in thousandths. */
+/** Returns the number in thousandths. */
 const thousandths = (digits: string): bigint => {
   const [whole = '0', fraction = ''] = digits.split('.')
   return BigInt(whole + fraction.padEnd(3, '0'))
 }
 
-/** Thousandths of a core of an amount such as `250m`, `1` or `0.5`. Throws UnitError. */
+/** Converts an amount such as `250m`, `1` or `0.5` to thousandths of a core. Throws UnitError. */
 export function milliCores(amount: string | number): number {
   const text = matched(String(amount), cpuPattern, 'an amount of CPU')
   return Number(text.endsWith('m') ? BigInt(text.slice(0, -1)) : thousandths(text))
 }
 
-/** Bytes of an amount such as `512Mi`, `1.5Gi` or `1G`, rounded up. Throws UnitError. */
+/** Converts an amount such as `512Mi`, `1.5Gi` or `1G` to bytes, rounded up. Throws UnitError. */
 export function memoryBytes(amount: string | number): number {
   const text = matched(String(amount), memoryPattern, 'an amount of memory')
   const [, digits = '', unit = ''] = /^([\d.]+)(.*)$/.exec(text) ?? []
@@ -30,13 +30,13 @@ export function memoryBytes(amount: string | number): number {
   return Number((thousandths(digits) * factor + 999n) / 1_000n)
 }
 
-/** The amount in the API server's notation: `1000m` becomes `1`. Throws UnitError. */
+/** Returns the amount in the API server's notation, so `1000m` becomes `1`. Throws UnitError. */
 export function canonicalCpu(amount: string | number): string {
   const cores = milliCores(amount)
   return cores % 1_000 === 0 ? inUnits(cores / 1_000, 1_000, decimal) : `${cores}m`
 }
 
-/** The amount in the API server's notation: `1024Mi` becomes `1Gi`. Throws UnitError. */
+/** Returns the amount in the API server's notation, so `1024Mi` becomes `1Gi`. Throws UnitError. */
 export function canonicalMemory(amount: string | number): string {
   const value = memoryBytes(amount)
   // The API server uses decimal units below 1 Ki, even for an amount written in Ki.
@@ -74,10 +74,10 @@ const quantity = (
     .meta({ title, examples, [RANGE]: { unit, ...range } satisfies UnitRange })
 }
 
-/** Processor time; a plain number counts cores. */
+/** Returns the schema of an amount of CPU time, in which a plain number counts cores. */
 export const cpu = (range: Required<Range>) =>
   quantity(cpuPattern, milliCores, 'cpu', 'an amount of CPU', ['250m', '1'], range)
 
-/** Memory or storage; a plain number counts bytes. */
+/** Returns the schema of an amount of memory or storage, in which a plain number counts bytes. */
 export const memory = (range: Required<Range>) =>
   quantity(memoryPattern, memoryBytes, 'memory', 'an amount of memory', ['512Mi', '1Gi'], range)

@@ -1,12 +1,12 @@
-// Exact arithmetic with shares. Floating point cannot represent most percentages: 0.28 of 25 would be 7.000000000000001. So a
-// share is converted to a whole number of parts.
+// Exact arithmetic with shares. Floating point cannot represent most percentages: 0.28 of 25 would be
+// 7.000000000000001. So a share is converted to a whole number of parts.
 
-/** Parts of a whole: percentages with up to eight decimals are exact for counts below 100,000. */
+/** A whole has this many parts, so percentages with up to eight decimals are exact for counts below 100,000. */
 const PARTS = 10_000_000_000
 const partsOf = (share: number): number => Math.round(share * PARTS)
 
-/** The fewest of `count` that are at least the share, 0..1. */
+/** Returns the smallest number that is at least this share of `count`. The share is from 0 to 1. */
 export const shareOf = (count: number, share: number): number => Math.ceil((count * partsOf(share)) / PARTS)
 
-/** The largest count of which `part` is at least the share, above 0 and up to 1. */
+/** Returns the largest count of which `part` is at least this share. The share is above 0 and at most 1. */
 export const wholeOf = (part: number, share: number): number => Math.floor((part * PARTS) / partsOf(share))

@@ -1,11 +1,11 @@
-// Durations, sizes, rates and shares with units. Schemas keep the text, so that their JSON Schema is a string with a pattern;
-// the functions below convert valid text where the value is needed.
+// Durations, sizes, rates and shares with units. Schemas keep the text, so that their JSON Schema is a string with a
+// pattern; the functions below convert valid text where the value is needed.
 import { z } from 'zod'
 
 /** Longer text is refused before it is matched against a pattern. */
 export const MAX_UNIT_CHARS = 32
 
-// Without look-around: the API server's regular expressions (RE2) have none.
+// The patterns use no look-around, because the API server's regular expressions (RE2) have none.
 const durationPattern = /^(\d+(\.\d+)?(ms|s|m|h))+$/
 const longDurationPattern = /^(\d+(\.\d+)?(ms|s|m|h|d))+$/
 const bytesPattern = /^\d+(\.\d+)?(B|kB|KB|MB|GB|KiB|MiB|GiB|k|M|G|Ki|Mi|Gi)?$/
@@ -58,32 +58,35 @@ const scaled = (text: string): number => {
   return Number(digits) * (factors[unit] ?? Number.NaN)
 }
 
-/** Milliseconds of a duration such as `200ms`, `5s`, `1m30s`, `2h` or `21d`, to the nearest microsecond. Throws UnitError. */
+/**
+ * Converts a duration such as `200ms`, `5s`, `1m30s`, `2h` or `21d` to milliseconds, rounded to a microsecond. Throws
+ * UnitError.
+ */
 export function milliseconds(text: string): number {
   matched(text, longDurationPattern, 'a duration')
   const total = (text.match(/[\d.]+(ms|[dhms])/g) ?? []).reduce((sum, part) => sum + scaled(part), 0)
   return Math.round(total * 1_000) / 1_000
 }
 
-/** Bytes of a size such as `512`, `64KiB`, `1MiB`, `1MB` or, as Kubernetes writes it, `1Gi`; rounded. Throws UnitError. */
+/** Converts a size such as `512`, `64KiB`, `1MB` or Kubernetes' `1Gi` to a whole number of bytes. Throws UnitError. */
 export function byteCount(size: string | number): number {
   return Math.round(scaled(matched(String(size), bytesPattern, 'a size in bytes')))
 }
 
-/** Bytes per second of a rate such as `10Mbit/s` or `1MiB/s`. Throws UnitError. */
+/** Converts a rate such as `10Mbit/s` or `1MiB/s` to bytes per second. Throws UnitError. */
 export function bytesPerSecond(text: string): number {
   return scaled(matched(text, ratePattern, 'a rate').slice(0, -2))
 }
 
-/** The two parts of a fraction such as `2/3`, as written. Throws UnitError. */
+/** Returns the two parts of a fraction such as `2/3`, as they are written. Throws UnitError. */
 export function fractionParts(text: string): { numerator: number; denominator: number } {
   const [numerator = 0, denominator = 1] = matched(text, fractionPattern, 'a fraction').split('/').map(Number)
   return { numerator, denominator }
 }
 
-/** 0..1 for a percentage such as `30%`. Throws UnitError; above `100%` too. */
+/** Converts a percentage such as `30%` to a number from 0 to 1. Throws UnitError, also for one above `100%`. */
 export function percentage(text: string): number {
-  // Not divided by 100: that would round a second time.
+  // An exponent replaces the division by 100, which would round a second time.
   const value = Number(`${matched(text, percentPattern, 'a percentage').slice(0, -1)}e-2`)
   if (value > 1) throw new UnitError(text, 'a percentage up to 100%')
   return value
@@ -102,7 +105,7 @@ export interface UnitRange extends Range {
   readonly unit: UnitName
 }
 
-/** A string schema of one unit. Its metadata carries the examples that error messages show. */
+/** Returns the schema of a string with a unit. Its metadata has the examples that error messages show. */
 const unit = (pattern: RegExp, parse: (text: string) => number, name: UnitName, examples: string[], range: Range) => {
   const { min, max } = range
   const title = `a ${name}`
@@ -115,10 +118,14 @@ const unit = (pattern: RegExp, parse: (text: string) => number, name: UnitName, 
     .meta({ title, examples, [RANGE]: { unit: name, ...range } satisfies UnitRange })
 }
 
+/** Returns the schema of a duration such as `5s`, by default of at most a week. */
 export const duration = (range: Range = {}) =>
   unit(durationPattern, milliseconds, 'duration', ['200ms', '5s', '1m30s'], { max: '168h', ...range })
 
-/** A duration that may count days. An API server cannot compare those, so there only the operator checks the range. */
+/**
+ * Returns the schema of a duration that may count days. An API server cannot compare days, so in a cluster only the
+ * operator checks the range.
+ */
 export const longDuration = (range: Range = {}) => {
   const { min = '0s', max = '3650d' } = range
   const isValid = (text: string): boolean => longDurationPattern.test(text)
@@ -131,13 +138,15 @@ export const longDuration = (range: Range = {}) => {
     .meta({ title: 'a duration', examples: ['90s', '24h', '21d'] })
 }
 
+/** Returns the schema of a bandwidth such as `10Mbit/s`. */
 export const rate = (range: Range = {}) =>
   unit(ratePattern, bytesPerSecond, 'rate', ['10Mbit/s', '1MiB/s'], { max: '100Gbit/s', ...range })
 
+/** Returns the schema of a percentage such as `30%`. */
 export const percent = (range: Range = {}) =>
   unit(percentPattern, text => Number(text.slice(0, -1)), 'percentage', ['30%'], { max: '100%', ...range })
 
-/** A fraction above zero and up to one. */
+/** Returns the schema of a fraction that is above zero and at most one. */
 export const fraction = (range: Range = {}) => {
   const value = (text: string) => {
     const { numerator, denominator } = fractionParts(text)
@@ -146,7 +155,7 @@ export const fraction = (range: Range = {}) => {
   return unit(fractionPattern, value, 'fraction', ['2/3'], { max: '1/1', ...range })
 }
 
-/** A size; a plain number counts bytes. */
+/** Returns the schema of a size, in which a plain number counts bytes. */
 export const bytes = (range: Range = {}) => {
   const text = unit(bytesPattern, byteCount, 'size', ['512', '64KiB', '1MiB'], range)
   const { min, max } = range

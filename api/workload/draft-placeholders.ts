@@ -1,16 +1,17 @@
-// The placeholders in the texts of a draft. They stand for what differs between two runs. Pure.
+// The placeholders in the texts of a draft, which is a generated transaction or query before it is signed.
+// They stand for what differs between two runs. The code is pure.
 import { didYouMean } from '../parsing/explain.ts'
 import { milliseconds } from '../values/units.ts'
 import type { Draft, DraftValue } from './generator.ts'
 
 export type DraftPlaceholder =
-  /** `{account.2}` or `{validator.0}`. A family may have further lists. */
+  /** `{account.2}` and `{validator.0}` stand for an item of a list. A family may have further lists. */
   | { readonly kind: 'item'; readonly list: string; readonly index: number }
-  /** `{12.order_id}` */
+  /** `{12.order_id}` stands for the value that draft 12 showed as `order_id`. */
   | { readonly kind: 'shown'; readonly label: number; readonly name: string }
-  /** `{now}`, `{now+30s}` or `{now-1h}` */
+  /** `{now}`, `{now+30s}` and `{now-1h}` stand for a time. */
   | { readonly kind: 'time'; readonly offsetMs: number }
-  /** `{height}`, `{height+5}` or `{height-1}` */
+  /** `{height}`, `{height+5}` and `{height-1}` stand for a height. */
   | { readonly kind: 'height'; readonly offset: number }
 
 /** The lists that the families have. */

@@ -1,10 +1,10 @@
-// The interface between the workload and a generator, which proposes transactions that use the whole chain. The workload
-// decides when they are sent and to which node, and records them. A generator knows what its chain takes.
+// The interface between the workload and a generator, which proposes transactions that use the whole chain. The
+// workload decides when they are sent and to which node, and records them. A generator knows what its chain takes.
 //
-// A run uses the generator of one node, which is therefore the only node that serves its queries and simulations. Unlike
-// a wallet, a generator remembers what it has learned. It runs in the sidecar, so it outlives a fault of its client. It
-// has accounts of its own, and never changes a key that the transfers of the workload follow, apart from its funding.
-// All arguments and results are JSON.
+// A run uses the generator of one node, which is therefore the only node that serves its queries and simulations.
+// Unlike a wallet, a generator remembers what it has learned. It runs in the sidecar, so it outlives a fault of its
+// client. It has accounts of its own, and never changes a key that the transfers of the workload follow, apart from its
+// funding. All arguments and results are JSON.
 
 import type { WalletPreparation } from './preparation.ts'
 
@@ -22,7 +22,7 @@ export type DraftValue =
  * of the generator, `{validator.0}`, `{now+30s}`, `{height+5}`, and `{12.order_id}` for what draft 12 showed as `order_id`.
  */
 export interface Draft {
-  /** Unique within a run. */
+  /** The label is unique within a run. */
   readonly label: number
   /** `send` is the default. The others go to the generator's own node, and are never in a block. */
   readonly action?: 'send' | 'simulate' | 'query' | undefined
@@ -34,7 +34,9 @@ export interface Draft {
   readonly content: { readonly [field: string]: DraftValue }
 }
 
-/** What the verdict counts: a message of a module, a feature of the EVM, a function of a contract, or a type of script. */
+/**
+ * What the verdict counts: a message of a module, a feature of the EVM, a function of a contract, or a type of script.
+ */
 export interface TransactionType {
   readonly name: string
   /** Why none is generated, such as "only governance may send it" or "the chain refuses blobs". */
@@ -43,7 +45,7 @@ export interface TransactionType {
 
 /** What a file says about the generated transactions. Names may contain `*`. */
 export interface GeneratorOptions {
-  /** Types that are left out unless they are asked for. */
+  /** The types to generate although they are left out by default. */
   readonly include?: readonly string[] | undefined
   readonly exclude?: readonly string[] | undefined
   /** The values to choose from, by `TYPE.field` or `field`. */
@@ -62,7 +64,9 @@ export interface OwnContract {
 }
 
 export interface GeneratorRequest {
-  /** The index of the wallet's account that funds those of the generator. Nothing else spends from it during the run. */
+  /**
+   * The index of the wallet's account that funds those of the generator. Nothing else spends from it during the run.
+   */
   readonly funder: number
   /** The most that the funding may take, in the chain's smallest unit. */
   readonly budget?: string | undefined
@@ -72,7 +76,7 @@ export interface GeneratorRequest {
 }
 
 export interface GeneratorPreparation extends WalletPreparation {
-  /** Present once it is ready. */
+  /** The types are present once the generator is ready. */
   readonly types?: readonly TransactionType[] | undefined
 }
 
@@ -90,14 +94,19 @@ export type DraftStep =
   | { readonly kind: 'signed'; readonly id: string; readonly raw: string }
   /** A query or a simulation was made. */
   | { readonly kind: 'asked'; readonly failure?: string | undefined }
-  /** It needs an earlier draft that has no outcome yet, or the node does not answer. Try it again soon. */
+  /**
+   * The draft needs an earlier one that has no outcome yet, or the node does not answer. The workload tries again soon.
+   */
   | { readonly kind: 'waiting'; readonly reason?: string | undefined }
-  /** It can never be carried out, for example because the draft that it refers to has failed. */
+  /** The draft can never be carried out, for example because the draft that it refers to has failed. */
   | { readonly kind: 'impossible'; readonly reason: string }
 
 export interface DraftOutcome {
   readonly label: number
-  /** `failed`: it is in a block, and did not succeed. `dropped`: it is in none, and the generator has stopped waiting. */
+  /**
+   * A `failed` transaction is in a block, and did not succeed. A `dropped` one is in no block, and the generator has
+   * stopped waiting for it.
+   */
   readonly result: 'succeeded' | 'failed' | 'refused' | 'dropped'
   readonly height?: number | undefined
   readonly reason?: string | undefined
@@ -116,23 +125,26 @@ export interface FillerRequest {
   readonly most: number
 }
 
-/** What has happened to the filler since the last call. */
+/** What has happened to the filler since the last call. Filler is transactions that only take up room. */
 export interface FillerReport {
   signed: number
   executed: number
-  /** How many the node has taken that are in no block yet. */
+  /** The number of transactions that the node has accepted, and that are in no block yet. */
   waiting: number
-  /** A block has executed some, and has left the next one although that had waited for a whole block. */
+  /**
+   * A block has executed some of the filler, and has left out the next transaction although that had waited for a whole
+   * block.
+   */
   hasLeftSome?: boolean | undefined
   /** The node has said or shown that its mempool is full. */
   isPoolFull?: boolean | undefined
-  /** As many wait as are ever sent. */
+  /** The number of waiting transactions has reached the most that the generator ever sends. */
   isAtBound?: boolean | undefined
-  /** Why the node has not taken one, unless its mempool was full. */
+  /** Why the node has refused a transaction, unless its mempool was full. */
   refusal?: string | undefined
 }
 
-/** Each run gets a new one. Its calls never overlap, except that `fill` may run beside one of the others. */
+/** Each run gets a new generator. Its calls never overlap, except that `fill` may run beside one of the others. */
 export interface TransactionGenerator {
   /**
    * Takes the next step to learn what the chain takes and to fund its accounts. It does not wait for a block. The workload

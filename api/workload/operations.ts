@@ -1,7 +1,8 @@
 // What a workload did and saw, in the same form for every chain: its operations, and the results of blocks.
 //
-// The state of a chain is a map from keys to texts. A key may stand for a balance, a nonce, a coin, a slot of a contract or a key
-// of a store. A transaction changes some keys, and the chain publishes the order, so the judge can replay it.
+// The state of a chain is a map from keys to texts. A key may stand for a balance, a nonce, a coin, a slot of a
+// contract or a key of a store. A transaction changes some keys, and the chain publishes the order, so the judge can
+// replay it.
 
 import { z } from 'zod'
 import { truncated } from '../../foundation/text/truncated.ts'
@@ -9,7 +10,10 @@ import { MAX_HASH_CHARS } from '../values/hash.ts'
 
 export const MAX_OPERATIONS = 2_000_000
 const MAX_BLOCK_TRANSACTIONS = 100_000
-/** Begins the keys of the team's own workload. Only its sends say what changes them, because no wallet knows them. */
+/**
+ * The keys of the user's own workload begin with this prefix. No wallet knows these keys, so only the sends of that
+ * workload say what changes them.
+ */
 export const OWN_KEY_PREFIX = 'own/'
 const MAX_CHANGES = 256
 const MAX_WORD_CHARS = 512
@@ -34,7 +38,10 @@ const changeSchema = z.union([
 
 /** What follows from the content of a transaction. It is never taken from the state that a node reports. */
 const effects = {
-  /** What it uses up, such as an account's nonce or a coin. Two transactions that spend the same are in conflict. */
+  /**
+   * What the transaction uses up, such as an account's nonce or a coin. Two transactions that spend the same thing are
+   * in conflict.
+   */
   spends: word.optional(),
   changes: z.array(changeSchema).max(MAX_CHANGES).optional(),
   /** The events that it emits, in order, each as a text. */
@@ -52,11 +59,13 @@ const outcome = {
   hasTimedOut: z.literal(true).optional(),
 }
 
-/** A transaction was sent. Its effects are those of a successful execution, for chains whose blocks do not show them. */
+/**
+ * A transaction was sent. Its effects are those of a successful execution, for chains whose blocks do not show them.
+ */
 export const sendResultSchema = z.object({
   kind: z.literal('send'),
   ...outcome,
-  /** Absent where only the node's answer would have given it. Two operations with one id sent the same bytes. */
+  /** The id is absent if only the node's answer would have given it. Two operations with one id sent the same bytes. */
   id: hash.optional(),
   ...effects,
   /** The most that it can cost, by what was signed. Only Trellis' own wallets give it. */
@@ -74,13 +83,21 @@ export const sendResultSchema = z.object({
   height: height.optional(),
   /** The id of the transaction without which it cannot be executed. */
   follows: hash.optional(),
-  /** It takes the place of one that was given up for lost. Unlike a deliberate conflict, it does not excuse that loss. */
+  /**
+   * The transaction replaces one that was given up as lost. Unlike a deliberate conflict, it does not excuse that loss.
+   */
   isReplacement: z.literal(true).optional(),
 })
 
-/** One step funds each account of a workload, and a chain may lose its funding in a crash. */
+/**
+ * The most funding transactions of a run. One step funds each account of a workload, and a chain may lose its funding
+ * in a crash.
+ */
 export const MAX_FUNDING_SENDS = 2_048
-/** What Trellis has signed in a transaction that prepares a workload. Such a transaction is no operation, and may get lost. */
+/**
+ * What Trellis has signed in a transaction that prepares a workload. Such a transaction is no operation, and may get
+ * lost.
+ */
 export const fundingSendSchema = sendResultSchema.pick({ changes: true, cost: true, price: true }).extend({ id: hash })
 export type FundingSend = z.infer<typeof fundingSendSchema>
 
@@ -90,7 +107,7 @@ const lookupResultSchema = z.object({
   ...outcome,
   id: hash,
   found: z.enum(['nowhere', 'pool', 'block']).optional(),
-  /** It is in the pool, and offers less than the base fee of the newest block. */
+  /** The transaction is in the pool, and offers less than the base fee of the newest block. */
   isUnderpriced: z.literal(true).optional(),
   height: height.optional(),
   block: hash.optional(),
@@ -103,7 +120,7 @@ const readResultSchema = z.object({
   ...outcome,
   key: word,
   value: word.nullable().optional(),
-  /** Present only if the value must be that of exactly this height. */
+  /** This field is present only if the value must be that of exactly this height. */
   height: height.optional(),
 })
 
@@ -141,24 +158,29 @@ export const operationSchema = z.discriminatedUnion('kind', [
   readResultSchema.extend(made),
   /** A verdict shows only the event that differs, and counts the others as `omitted`. */
   eventsResultSchema.extend({ ...made, omitted: z.int().min(0).optional() }),
-  /** Stands for `count` lookups whose answers agreed with the results of this block. Every other answer is a `lookup`. */
+  /**
+   * Stands for `count` lookups whose answers agreed with the results of this block. Every other answer is a `lookup`.
+   */
   z.object({ kind: z.literal('lookups'), ...outcome, ...placed, block: hash, height, count: z.int().min(1) }),
 ])
 
 /** A transaction in a block. Its effects are those that took place, so a failed one may still have paid its fee. */
 const executionSchema = z.object({
   id: hash,
-  /** Why it failed. Absent when it succeeded. */
+  /** Why it failed. It is absent when it succeeded. */
   failure: reason.optional(),
   /** The rest of its receipt that all nodes must agree on, such as the gas used, or a digest of it. */
   receipt: word.optional(),
-  /** What its sender paid, as far as the `cost` of its send limits that. What a rollup charges besides is not part of it. */
+  /**
+   * What its sender paid, as far as the `cost` of its send limits that. What a rollup charges besides is not part of
+   * it.
+   */
   fee: amount.optional(),
   /** What its sender paid for a unit of gas. */
   price: amount.optional(),
   /** The gas that it used. Only Ethereum's wallet gives it, for its own transactions. */
   gas: z.number().min(0).optional(),
-  /** It failed because it, or its block, had no gas left. */
+  /** The transaction failed because it, or its block, had no gas left. */
   isOutOfGas: z.literal(true).optional(),
   /** How its receipt contradicts its content, such as a log that the call cannot have emitted. */
   contradiction: reason.optional(),
@@ -170,7 +192,10 @@ const headerValues = z.record(word, word)
 
 /** What a header says about the content of its block, and what the chain's standard makes of that content. */
 const commitmentsSchema = z.object({
-  /** Equal for the blocks that a chain must hash by the same rules, such as those with the same types of transactions. */
+  /**
+   * The format is equal for blocks that a chain must hash by the same rules, such as those with the same types of
+   * transactions.
+   */
   format: word,
   claimed: headerValues,
   /** What the header says about the block before it, such as the hash of its results. */

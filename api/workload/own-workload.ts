@@ -7,12 +7,12 @@ export const ownWorkloadFields = z.strictObject({
   ...commandFields,
   timeout: duration({ min: '100ms', max: '1h' })
     .default('60s')
-    .describe('How long the run waits for its first operation, and for its first one after the faults.'),
+    .describe('How long the run waits for the first operation of the program, and for its first one after the faults.'),
 })
 
-/** How it went, in the record. */
+/** What the record keeps about the run of the user's own workload. */
 export const ownWorkloadRunSchema = z.object({
-  /** The number of its operations. Absent until it has ended. */
+  /** The number of its operations. It is absent until it has ended. */
   operations: z.int().min(0).optional(),
   endedAt: z.number().optional(),
   /** Why the run cannot pass, such as `ended with exit code 1 before the end of the run`. */

@@ -3,8 +3,10 @@ import type { FundingSend } from './operations.ts'
 /** How far a wallet has come with what must be on the chain before its first order. */
 export interface WalletPreparation {
   /**
-   * `waiting`: call the same node again soon. `unable`: the file gives this node no way to send. `failed`: it has one,
-   * which did not work this time. After those two, another node may be able to.
+   * The state tells the workload what to do next:
+   * - `waiting`: call the same node again soon.
+   * - `unable`: the file gives this node no way to send. Another node may have one.
+   * - `failed`: the node has a way to send, which did not work this time. Another node may succeed.
    */
   readonly state: 'ready' | 'waiting' | 'unable' | 'failed'
   /** Why it is unable or has failed, with the fix. */

@@ -8,7 +8,7 @@ import { blockResultsSchema, fundingSendSchema, queryResultSchema, sendResultSch
 import type { Wallet } from './wallet.ts'
 
 export const WALLET_PATH = '/v1/wallet'
-/** As many as `exec.accounts` can list. */
+/** `exec.accounts` can list this many accounts. */
 export const MAX_PAYERS = 64
 const MAX_BATCH = 1_000
 const MAX_LISTED = 100_000
@@ -53,7 +53,7 @@ export const walletCalls = {
   cursors: { argument: z.array(count).max(MAX_LISTED), result: z.array(text.nullable()) },
   send: {
     argument: z.looseObject({
-      // It gets into the arguments of the user's commands.
+      // The form is strict, because the name of the run gets into the arguments of the user's commands.
       run: text.regex(/^[a-z0-9]{1,64}$/i),
       orders: z.array(order).max(MAX_BATCH),
       payloadBytes: count.max(MAX_PAYLOAD_BYTES),

@@ -1,8 +1,8 @@
-// The interface between the workload and one node. The workload decides what is sent, where and when. A wallet knows how
-// its chain spells that, and what the node's answers mean.
+// The interface between the workload and one node. The workload decides what is sent, where and when. A wallet knows
+// how its chain encodes that, and what the node's answers mean.
 //
-// A wallet remembers nothing that it cannot read again, so the workload outlives it. All arguments and results are JSON,
-// because the wallet of a client runs beside its observer. A call that rejects has an unknown outcome.
+// A wallet remembers nothing that it cannot read again, so the workload outlives it. All arguments and results are
+// JSON, because the wallet of a client runs beside its observer. A call that rejects has an unknown outcome.
 
 import { listed } from '../../foundation/text/listed.ts'
 import type { SurveyRequest, SurveyResult } from '../observing/answers.ts'
@@ -16,7 +16,7 @@ export type { WalletPreparation }
 
 /** What a wallet can do. */
 export interface WalletTerms {
-  /** The number of funded accounts. An index means the same account at every node. 0 where transactions need none. */
+  /** The number of funded accounts, or 0 if transactions need none. An index means the same account at every node. */
   readonly accounts: number
   /** The keys whose values are read before the first transaction, and again and again after it. */
   readonly keys: readonly string[]
@@ -25,9 +25,12 @@ export interface WalletTerms {
   readonly batch: number
   /** The most transactions of one account that may wait for a block. */
   readonly maxPending?: number | undefined
-  /** The rate of the whole testnet unless `spec.load` sets one, where transactions are unusually costly. */
+  /**
+   * The default rate of the whole testnet, for a chain whose transactions are unusually costly. `spec.load` overrides
+   * it.
+   */
   readonly usualRate?: number | undefined
-  /** Why it cannot send, with the fix. It may still read. */
+  /** Why the wallet cannot send, with the fix. It may still be able to read. */
   readonly whyNoSending?: string | undefined
 }
 
@@ -35,7 +38,7 @@ export interface WalletTerms {
 export interface TransactionOrder {
   /** Counts the orders of a workload. With its `run`, it makes each transaction and each written value unique. */
   readonly serial: number
-  /** Absent where there are no accounts. */
+  /** This field is absent where there are no accounts. */
   readonly account?: number | undefined
   /**
    * What the transaction spends: a nonce, a sequence or a coin, in a notation that only wallets read. Two orders with the
@@ -49,7 +52,9 @@ export interface SendRequest {
   readonly run: string
   readonly orders: readonly TransactionOrder[]
   readonly payloadBytes: number
-  /** The most that these transactions may cost together, in the chain's smallest unit. Orders beyond it are not sent. */
+  /**
+   * The most that these transactions may cost together, in the chain's smallest unit. Orders beyond it are not sent.
+   */
   readonly budget?: string | undefined
 }
 
@@ -73,7 +78,9 @@ export type WalletQuery =
   | { readonly kind: 'events'; readonly fromHeight: number; readonly toHeight: number }
 
 export interface PreparationRequest extends Pick<SendRequest, 'budget'> {
-  /** The file does not let Trellis spend the user's funds. A wallet that needs them answers with `withoutPermission`. */
+  /**
+   * The file does not let Trellis spend the user's funds. A wallet that needs them answers with `withoutPermission`.
+   */
   readonly sparesUser?: boolean | undefined
 }
 
@@ -81,6 +88,7 @@ export interface PreparationRequest extends Pick<SendRequest, 'budget'> {
 export const whyNotPermitted = (payers: string): string =>
   `only \`spec.load\` lets it spend from ${payers}; allow that with \`load: { rate: 5 }\` in the Testnet`
 
+/** Returns the preparation of a wallet that needs the user's funds, and may not spend them. */
 export const withoutPermission = (payers: readonly string[]): WalletPreparation => ({
   state: 'unable',
   reason: whyNotPermitted(listed(payers)),
@@ -97,7 +105,10 @@ export interface Wallet {
    */
   prepare?(request: PreparationRequest): Promise<WalletPreparation>
   terms(): Promise<WalletTerms>
-  /** Returns the cursor of each account at the node's head, without its mempool; null for an account that cannot pay. */
+  /**
+   * Returns the cursor of each account at the node's head, without its mempool. Returns null for an account that cannot
+   * pay.
+   */
   cursors(accounts: readonly number[]): Promise<readonly (string | null)[]>
   /** Signs and sends each order once, those of one account in their order. Returns one result for each. */
   send(request: SendRequest): Promise<readonly (SentTransaction | UnsentOrder)[]>

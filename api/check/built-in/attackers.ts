@@ -5,6 +5,7 @@ import type { Path, RuleViolation } from '../../parsing/errors.ts'
 import { isProducer } from '../../testnet/roles.ts'
 import { protocolOf, type Testnet } from '../../testnet/testnet.ts'
 
+/** Refuses the fields of attackers on other roles, and the settings that do not work beside attackers. */
 export function checkAttackers({ spec }: Testnet): RuleViolation[] {
   const violations: RuleViolation[] = []
   const refuse = (path: Path, message: string, fix: string): void =>

@@ -3,9 +3,10 @@ import type { RuleViolation } from '../../parsing/errors.ts'
 import type { StackName } from '../../testnet/stacks.ts'
 import type { Testnet } from '../../testnet/testnet.ts'
 
-/** Stacks over which a node can follow headers and request proofs. */
+/** Over these stacks a node can follow headers and request proofs. */
 const lightStacks: readonly StackName[] = ['gossipsub', 'websocket']
 
+/** Refuses light nodes on a network stack that does not support them. */
 export function checkLight({ spec }: Testnet): RuleViolation[] {
   const { stack } = spec.network
   if (lightStacks.includes(stack)) return []

@@ -1,4 +1,5 @@
 // Rules of testnets with nodes behind NAT: each of them needs a node that it can dial.
+import { required } from '../../../foundation/required.ts'
 import type { RuleViolation } from '../../parsing/errors.ts'
 import { expectedJoinMs } from '../../testnet/join-time.ts'
 import { blockIntervalOf, runsClients, type Testnet, type TestnetGroup } from '../../testnet/testnet.ts'
@@ -23,6 +24,7 @@ const problems = {
 
 const isUnreachable = ({ reachable }: TestnetGroup): boolean => reachable === false
 
+/** Refuses `reachable: false` where a node behind NAT could not get its connections. */
 export function checkReachable({ spec }: Testnet): RuleViolation[] {
   return spec.groups.flatMap((group, index) => {
     const problem = isUnreachable(group) ? problemOf(group, spec) : undefined
@@ -34,7 +36,7 @@ function problemOf(group: TestnetGroup, spec: Testnet['spec']): Problem | undefi
   if (runsClients(spec)) return problems.clients
   if (group.role === 'bootstrap' || group.role === 'light') return problems[group.role]
   const intervalMs = blockIntervalOf(spec)
-  // In the order of testnet/network/topology.ts.
+  // This is the order in which testnet/network/topology.ts places the nodes.
   const peered = spec.groups
     .filter(({ role }) => role !== 'light' && role !== 'twin')
     .sort((a, b) => expectedJoinMs(a, intervalMs) - expectedJoinMs(b, intervalMs))
@@ -49,7 +51,10 @@ function problemOf(group: TestnetGroup, spec: Testnet['spec']): Problem | undefi
   )
 }
 
-/** A node of the unreachable group and a static peer of it that is unreachable too. */
+/**
+ * Returns a node of the unreachable group and a static peer of it that is unreachable too, or undefined if there is
+ * none.
+ */
 function undialledPair(
   shape: Testnet['spec']['network']['topology']['shape'],
   group: TestnetGroup,
@@ -70,6 +75,6 @@ function undialledPair(
     case 'star':
       return at === 0 ? pairAmong(peered.slice(1)) : undefined
     case 'ring':
-      return pairAmong([peered[(at + 1) % peered.length]!])
+      return pairAmong([required(peered[(at + 1) % peered.length], 'the next group of the ring')])
   }
 }

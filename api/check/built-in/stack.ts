@@ -5,6 +5,7 @@ import type { SettingsLayer } from '../../testnet/settings.ts'
 import type { StackName } from '../../testnet/stacks.ts'
 import type { Testnet } from '../../testnet/testnet.ts'
 
+/** Each of these fields applies to only one stack. */
 const owned: readonly { readonly stack: StackName; readonly field: string }[] = [
   { stack: 'gossipsub', field: 'network.gossipsub' },
   { stack: 'gossipsub', field: 'network.discovery.dht' },
@@ -13,6 +14,7 @@ const owned: readonly { readonly stack: StackName; readonly field: string }[] = 
   { stack: 'kademlia', field: 'network.kademlia' },
 ]
 
+/** Refuses the settings of a stack that the testnet does not run, in the spec, its defaults, groups and overrides. */
 export function checkStack({ spec }: Testnet): RuleViolation[] {
   const { stack } = spec.network
   const layers: readonly (readonly [layer: SettingsLayer, path: Path])[] = [

@@ -3,6 +3,7 @@ import { linearPattern } from '../../../foundation/text/linear-pattern.ts'
 import { type AlarmSettings, ASSERTION_ALARM, builtInAlarms } from '../../client/alarm.ts'
 import type { Path, RuleViolation } from '../../parsing/errors.ts'
 
+/** Checks the names and the regular expressions of a client's alarms. The paths of the violations begin with `exec`. */
 export const checkAlarmSettings = (settings: AlarmSettings = {}): RuleViolation[] =>
   Object.entries(settings).flatMap(([name, rule]) => {
     const path: Path = ['exec', 'alarms', name]
@@ -24,7 +25,8 @@ function whyNoPattern(source: string): string | undefined {
   try {
     return linearPattern(source).test('') ? 'matches an empty line' : undefined
   } catch (error) {
-    const reason = (error as Error).message.split(': ').at(-1)!
+    const { message } = error as Error
+    const reason = message.split(': ').at(-1) ?? message
     return /linear time/.test(reason)
       ? 'has a backreference, a lookahead, a flag or a count above 16, which cannot be matched in linear time'
       : `is not a regular expression of JavaScript (${reason.toLowerCase()})`

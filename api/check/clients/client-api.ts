@@ -22,7 +22,7 @@ import { checkTexts } from './placeholders.ts'
 
 /** The fields that every standard API takes. */
 const STANDARD_FIELDS = ['url', 'headers', 'tls', 'cookieFile', 'notReady', 'head', 'block', 'compare']
-/** Its reader finds blocks by these, so they cannot be replaced. */
+/** The reader of a standard API finds blocks by these fields, so a file cannot replace them. */
 const FIXED_FIELDS = ['height', 'hash', 'parent', 'absent']
 /** These expressions test each answer, so a request in them would have to be tested again. */
 const ANSWER_TESTS = ['notReady', 'absent']
@@ -30,7 +30,10 @@ const REQUEST_FUNCTIONS = ['rpc', 'get', 'post']
 
 const violation = (path: Path, message: string, fix: string): RuleViolation[] => [{ path, message, fix }]
 
-/** Returns the violations with paths below `exec`. `known`: the placeholders of the node. */
+/**
+ * Checks `exec.api` and the requests beside it. The paths of the violations begin below `exec`.
+ * @param known The placeholders of the node.
+ */
 export function checkClientApi(exec: ExecSettings, known: readonly string[], spec: Testnet['spec']): RuleViolation[] {
   const api = apiSettingsOf(exec.api)
   const { head, block, blocks, notReady, url, headers, tls, cookieFile } = api
@@ -86,13 +89,16 @@ function checkVariables(exec: ExecSettings): RuleViolation[] {
   return [...unfound, ...unwritten, ...demand('read', 'key', 'put the key into the request')]
 }
 
-/** The answers to a request about the head would change with each block. */
+/** Refuses a compared request that names no block, because its answer would change with each new head. */
 function checkNamesBlock(path: Path, request: ApiRequest): RuleViolation[] {
   if (/\$(height|hash)\b|\{(height|hash)\}/.test(JSON.stringify(request))) return []
   return violation(path, 'names no block', 'put `$height` or `$hash` into the request, or `{height}` into its path')
 }
 
-/** JSONata takes an unset variable for empty, so all transactions would be equal, and all but one would seem lost. */
+/**
+ * Refuses a `submit` that uses `$key` or `$value` without `read`. JSONata takes an unset variable as empty, so all
+ * transactions would be equal, and all but one would seem lost.
+ */
 function checkUnsetVariables({ submit = [] }: ExecSettings): RuleViolation[] {
   const text = Array.isArray(submit) ? '' : JSON.stringify(submit)
   const has = (pattern: string): boolean => new RegExp(pattern).test(text)
@@ -107,6 +113,9 @@ function checkUnsetVariables({ submit = [] }: ExecSettings): RuleViolation[] {
   )
 }
 
+/**
+ * Checks that a standard API has only the fields that it takes, and that a mapping can read the head and the blocks.
+ */
 function checkReader({ standard, ...api }: ApiSettings, { submit }: ExecSettings): RuleViolation[] {
   const refused = (path: Path, besides: string, fix = 'remove it'): RuleViolation => ({
     path: ['api', ...path],
@@ -154,7 +163,11 @@ function checkUrl({ url = '{url}', tls }: ApiSettings, isAttached: boolean): Rul
   return tls?.key && !tls.cert ? violation(['api', 'tls', 'cert'], 'is missing', 'name the certificate of `key`') : []
 }
 
-/** Returns the violations of a request and of its expressions. `names`: the placeholders of the node and the variables of the request. */
+/**
+ * Checks a request and its expressions.
+ * @param known The placeholders of the node, which expressions may contain.
+ * @param names The same placeholders and the variables of the request, which all other texts may contain.
+ */
 export function checkRequest(
   path: Path,
   request: ApiRequest,
@@ -193,11 +206,13 @@ function checkUrlPath(path: Path, text: unknown, names: readonly string[]): Rule
   return variable ? violation(path, `would send \`$${variable}\` as it is written`, `write \`{${variable}}\``) : []
 }
 
+/** Checks that the text is valid JSONata, and has only the `known` placeholders. */
 export function checkExpression(path: Path, text: string, known: readonly string[]): RuleViolation[] {
   const unknown = checkTexts(path, text, known)
   if (unknown.length > 0) return unknown
   try {
-    // A number is valid with and without quotes. Its length keeps the positions in an error.
+    // Each placeholder becomes a number, which is valid with and without quotes. The number is as long as the
+    // placeholder, so that the position in an error stays right.
     loadJsonata()(fill(text, name => '1'.repeat(name.length + 2)))
     const nodes = syntaxNodesOf(loadJsonata()(fill(text, () => '1')))
     const sender = nodes.map(({ procedure }) => String(procedure?.value)).find(name => REQUEST_FUNCTIONS.includes(name))
@@ -220,6 +235,7 @@ export function checkExpression(path: Path, text: string, known: readonly string
   }
 }
 
+/** Refuses `exec.produce` on a chain that promises a schedule of blocks which Trellis cannot keep. */
 function checkSchedule({ chain: { promises } }: Testnet['spec'], { standard }: ApiSettings): RuleViolation[] {
   const { blocks = describeApi(standard).hasEpochs ? 'duties' : 'lottery' } = promises ?? {}
   if (blocks === 'lottery' || blocks === 'leader') return []

@@ -23,9 +23,10 @@ import { checkTexts } from './placeholders.ts'
 type Spec = Testnet['spec']
 
 const PORTS = { least: 1, most: 65_535 }
-/** Whether the port belongs to a sidecar or its relays. */
+/** Returns whether the port belongs to a sidecar or its relays. */
 const isReserved = (port: number): boolean => (port >= 17_400 && port < 17_410) || (port >= 17_499 && port < 18_000)
 
+/** Checks the `client` of each group: its command, version, ports, processes, placeholders, alarms and API. */
 export function checkExec({ spec }: Testnet): RuleViolation[] {
   const firstSetup = spec.groups.find(({ client }) => client?.exec?.setup)
   return spec.groups.flatMap(({ client, role }, index) => {
@@ -78,7 +79,10 @@ const checkCommand = ({ exec }: ClientSettings, { chain }: Spec): RuleViolation[
     fix: 'write the program and its arguments',
   })
 
-/** A container is a child of its engine, so no fault on the command that has started it would reach it. */
+/**
+ * Refuses a command that starts a container. The container is a child of its engine, so no fault on the command would
+ * reach it.
+ */
 const checkEngineCommands = ({ command }: ExecSettings): RuleViolation[] =>
   when(/^(\S*\/)?(sudo )?(docker|podman|nerdctl)(-compose)? /.test(command?.join(' ') ?? ''), {
     path: ['exec', 'command'],
@@ -86,6 +90,7 @@ const checkEngineCommands = ({ command }: ExecSettings): RuleViolation[] =>
     fix: 'write the image into `client.image`, and here the command inside it (docs/guides/containers.md)',
   })
 
+/** Checks that Trellis can get the release in `client.version`. The paths of the violations begin below `client`. */
 export function checkVersion(client: ClientSettings, { chain }: Spec): RuleViolation[] {
   if (!client.version) return []
   if (client.command) return [refused(['version'], 'command', 'remove one of them')]
@@ -103,15 +108,25 @@ export function checkVersion(client: ClientSettings, { chain }: Spec): RuleViola
 
 /** Returns the violations of the fields that say how a client is read, with paths below `client`. */
 export function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[] {
-  const given = (...fields: (keyof ExecSettings)[]) => fields.filter(field => exec[field])
+  const writtenFields = (...fields: (keyof ExecSettings)[]) => fields.filter(field => exec[field])
   if (chain.execution)
-    return given('status', 'watch', 'stored', 'api', 'submit', 'lookup', 'read', 'produce', 'validators', 'setup').map(
-      field =>
-        refused(
-          ['exec', field],
-          'execution',
-          'remove it: the node beside the client makes the genesis and reports its chain',
-        ),
+    return writtenFields(
+      'status',
+      'watch',
+      'stored',
+      'api',
+      'submit',
+      'lookup',
+      'read',
+      'produce',
+      'validators',
+      'setup',
+    ).map(field =>
+      refused(
+        ['exec', field],
+        'execution',
+        'remove it: the node beside the client makes the genesis and reports its chain',
+      ),
     )
   if (!hasOwnQuery(exec))
     return when(chain.protocol === 'exec', {
@@ -119,10 +134,11 @@ export function checkQuery(exec: ExecSettings, { chain }: Spec): RuleViolation[]
       message: 'is missing',
       fix: 'write the command that prints the state of the client, or `watch`, or `api` (docs/guides/json-apis.md)',
     })
-  const [first, ...others] = given('api', 'status', 'watch')
-  return others.map(field => refused(['exec', field], first!, 'remove one of them'))
+  const [first, ...others] = writtenFields('api', 'status', 'watch')
+  return first ? others.map(field => refused(['exec', field], first, 'remove one of them')) : []
 }
 
+/** Demands a way to send transactions from a group that sends the load. */
 function checkLoad(exec: ExecSettings, role: string, { load, groups }: Spec): RuleViolation[] {
   const sends =
     role === 'load' ||
@@ -153,7 +169,10 @@ function checkPorts(client: ClientSettings, spec: Spec): RuleViolation[] {
   return checkPortNumbers(['exec', 'ports'], ports, Object.keys(client.exec?.ports ?? {}))
 }
 
-/** Returns the violations of those among the ports that the file has `written`. */
+/**
+ * Refuses a port that is out of range, reserved for Trellis or used twice.
+ * @param written The names of the ports that the file sets. Only these are checked.
+ */
 export function checkPortNumbers(
   path: Path,
   ports: readonly (readonly [string, ReturnType<typeof parsePort>])[],
@@ -201,7 +220,10 @@ function checkProcesses(client: ClientSettings, spec: Spec): RuleViolation[] {
 const portPlaceholders = (client: ClientSettings, spec: Spec): string[] =>
   portsOf(client, spec).map(([name]) => `port.${name}`)
 
-/** Which variables another testnet has is known only once it runs. */
+/**
+ * Returns the placeholders that name variables of other testnets. They are all accepted, because only a running testnet
+ * shows which variables it has.
+ */
 const foreignPlaceholders = (client: ClientSettings, spec: Spec): string[] =>
   placeholdersIn(client).filter(name => isOfDependency(name, spec))
 
@@ -214,6 +236,9 @@ export const placeholdersOf = (client: ClientSettings, spec: Spec): string[] => 
   ...Object.keys(calendarPlaceholders(spec)),
 ]
 
+/**
+ * Checks that each text of a client has only the placeholders that its field allows. The paths begin below `client`.
+ */
 export function checkPlaceholders(client: ClientSettings, spec: Spec): RuleViolation[] {
   const { exec = {}, args, env, files } = client
   const ofNode = placeholdersOf(client, spec)

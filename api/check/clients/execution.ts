@@ -8,7 +8,7 @@ const MIN_BLOCK_INTERVAL = '1s'
 /** geth takes transactions of up to 128 KiB, and a payload has them in hex. */
 const MIN_BLOCK_SIZE = '512KiB'
 
-/** Why a role has no use; null when it has. */
+/** For each role, this says why it does not work with an execution client, or is null if it works. */
 const unfitRoles: Readonly<Record<Role, string | null>> = {
   validator: null,
   miner: null,
@@ -20,6 +20,7 @@ const unfitRoles: Readonly<Record<Role, string | null>> = {
   twin: null,
 }
 
+/** Checks that the chain, the topology and the groups suit the client in `chain.execution`. */
 export function checkExecution({ spec }: Testnet): RuleViolation[] {
   const { execution, consensus = consensusOf(spec.network.stack), blockInterval, maxBlockBytes, genesis } = spec.chain
   // With another protocol, protocol.ts refuses the field.

@@ -4,7 +4,10 @@ import { isRepeating, placeholdersIn } from '../../client/placeholders.ts'
 import type { Path, RuleViolation } from '../../parsing/errors.ts'
 import { nearestOf } from '../../parsing/explain.ts'
 
-/** Returns a violation for each placeholder in the texts of the document that is not among `known`, or cannot repeat where it is. */
+/**
+ * Returns a violation for each placeholder in the texts of the document that is not among `known`, or cannot repeat
+ * where it is.
+ */
 export function checkTexts(path: Path, document: unknown, known: readonly string[]): RuleViolation[] {
   if (typeof document === 'object' && document !== null)
     return Object.entries(document).flatMap(([part, each]) =>
@@ -21,6 +24,7 @@ export function checkTexts(path: Path, document: unknown, known: readonly string
   }))
 }
 
+/** Checks a text with `{peer}` or `{member}`. Such a text repeats for each node, so it must be an item of a list. */
 function checkRepetition(path: Path, text: string, [name, second]: readonly string[]): RuleViolation[] {
   if (name === undefined) return []
   if (second !== undefined) return [{ path, message: `contains both {${name}} and {${second}}`, fix: 'keep one' }]
@@ -30,7 +34,7 @@ function checkRepetition(path: Path, text: string, [name, second]: readonly stri
   return [{ path, message, fix: `write \`'--flag {${name}}'\` as an item, or {${joined}} for all of them with commas` }]
 }
 
-/** `p2p_port`, `portP2p` and `port.p2p` have the same words. */
+/** Returns the sorted words of a name, so that `p2p_port`, `portP2p` and `port.p2p` compare as equal. */
 const wordsOf = (name: string): string =>
   name
     .split(/[._-]|(?<=[a-z])(?=[A-Z])/)
@@ -42,7 +46,7 @@ function fixOf(name: string, known: readonly string[]): string {
   if (`{${name}}` === OWN_NODE)
     return 'it is Node.js only as the first word of a command; the name of the node is {name}'
   const all = (names: readonly string[]): string => `{${names.join('}, {')}}`
-  // Every short name is near `id`.
+  // Every short name is within a few edits of `id`, so a short name gets no suggestion by similarity.
   const similar = name.length > 'id'.length + 1 ? nearestOf(name.toLowerCase(), known) : undefined
   const near = known.find(each => wordsOf(each) === wordsOf(name)) ?? similar
   const ports = known.filter(each => each.startsWith('port.'))

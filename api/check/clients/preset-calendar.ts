@@ -14,6 +14,7 @@ const unitWords = {
   lasts: { blocks: 'a number of blocks', ms: 'a duration' },
 }
 
+/** Checks that the preset can configure its client as `chain.calendar` says, and that the file sets no other value. */
 export function checkPresetCalendar({ spec }: Testnet): RuleViolation[] {
   const periods = presetPeriods(spec)
   const ofEntries = periods.flatMap(period => checkEntry(period, spec) ?? [])
@@ -24,7 +25,10 @@ export function checkPresetCalendar({ spec }: Testnet): RuleViolation[] {
   ]
 }
 
-/** A preset file has used the field up when it was resolved. */
+/**
+ * Refuses `periods: short` if the preset has no short periods. A preset file that has some has already removed the
+ * field when it was resolved.
+ */
 function checkShortPeriods(periods: readonly PresetPeriod[], { chain }: Spec): RuleViolation[] {
   if (chain.periods !== 'short' || periods.some(({ short }) => short !== undefined)) return []
   const fix = 'remove it; for a client of your own, write its periods in `chain.calendar`'
@@ -62,6 +66,7 @@ function checkEntry(period: PresetPeriod, { chain }: Spec): RuleViolation | unde
   return refusal(`is ${imposed}, but this file also ${what}`, 'remove one of the two: Trellis derives the other')
 }
 
+/** Checks that the forks come in the order of the preset, and are all heights or all times. */
 function checkForkOrder(periods: readonly PresetPeriod[]): RuleViolation[] {
   const forks = periods.flatMap(period => {
     const value = period.field === 'at' && measurePeriod(period, period.imposed ?? period.set[0])
@@ -85,7 +90,10 @@ const optionsIn = (words: readonly string[]) =>
     return option ? { option, value } : []
   })
 
-/** Programs take the last value of an option, so a number in `args` would replace the one from the calendar. */
+/**
+ * Refuses an option in `args` that the calendar sets too. Programs take the last value of an option, so it would
+ * replace the one from the calendar.
+ */
 function checkRepeatedOptions({ groups }: Spec): RuleViolation[] {
   return groups.flatMap(({ client }, index) => {
     const options = optionsIn([...(client?.exec?.command ?? []), ...(client?.args ?? [])])

@@ -1,4 +1,5 @@
-// Rules of testnets whose nodes are clients of other projects: what of a Testnet does not apply to them.
+// The rules of testnets whose nodes are clients of other projects. They refuse the parts of a Testnet that do not apply
+// to its protocol.
 
 import { describeApi, describeProtocol, familyFields, namesIn, protocolSpecs } from '../../../clients/families/specs.ts'
 import { apiSettingsOf } from '../../client/client-api.ts'
@@ -32,7 +33,7 @@ const whyNoRole: Readonly<Partial<Record<Role, string>>> = {
 /** The finality settings that the schema fills in by default. */
 const usualFinality: Testnet['spec']['chain']['finality'] = { checkpointInterval: 8, quorum: '2/3' }
 
-/** Fields of our own chain and its network stacks, in the spec and in its layers. */
+/** These fields of the spec configure the built-in node, so they do not apply to other clients. */
 const ownFields: readonly string[] = [
   'chain.execution',
   'chain.consensus',
@@ -42,42 +43,47 @@ const ownFields: readonly string[] = [
   'network.casper',
   'network.kademlia',
 ]
+/** The same holds for these fields of `defaults`, groups and overrides. */
 const ownLayerFields: readonly string[] = ['websocket', 'network']
 
-/** What `spec.chain` says in a testnet of this client. */
+/** Returns the line of `spec.chain` that a testnet of this client needs, such as `protocol: cometbft`. */
 export const chainFieldOf = (client: ClientName | 'exec'): string =>
   knownClients[client].protocol === 'trellis' ? `execution: ${client}` : `protocol: ${knownClients[client].protocol}`
 
+/** Refuses the fields, roles, promises and clients that do not fit the protocol of the testnet. */
 export function checkProtocol({ spec }: Testnet): RuleViolation[] {
   const protocol = protocolOf(spec)
-  const foreign = Object.keys(spec.chain.promises ?? {}).filter(name => !ownChainPromises.includes(name))
-  if (protocol === 'trellis' && foreign.length > 0)
-    return foreign.map(name => ({
+  return protocol === 'trellis' ? checkOwnChain(spec) : checkForeignChain(spec, protocol)
+}
+
+/** Refuses the promises and the clients that only a chain of another project can have. */
+function checkOwnChain({ chain, groups }: Testnet['spec']): RuleViolation[] {
+  const message = "does not apply to Trellis' own chain"
+  const foreignPromises = Object.keys(chain.promises ?? {}).filter(name => !ownChainPromises.includes(name))
+  if (foreignPromises.length > 0)
+    return foreignPromises.map(name => ({
       path: ['spec', 'chain', 'promises', name],
       atKey: true,
-      message: "does not apply to Trellis' own chain",
+      message,
       fix: 'remove it',
     }))
-  if (protocol === 'trellis')
-    return spec.groups.flatMap(({ client }, index) =>
-      client === undefined || spec.chain.execution !== undefined
-        ? []
-        : [
-            {
-              path: ['spec', 'groups', index, 'client'],
-              atKey: true,
-              message: "does not apply to Trellis' own chain",
-              fix: `write \`${chainFieldOf(codePresetOf(client) ?? clientNames[0])}\` in spec.chain, or remove it`,
-            },
-          ],
-    )
+  if (chain.execution !== undefined) return []
+  return groups.flatMap(({ client }, index) => {
+    if (client === undefined) return []
+    const fix = `write \`${chainFieldOf(codePresetOf(client) ?? clientNames[0])}\` in spec.chain, or remove it`
+    return [{ path: ['spec', 'groups', index, 'client'], atKey: true, message, fix }]
+  })
+}
+
+/** Refuses the settings of the built-in node, and whatever else the clients of this protocol cannot do. */
+function checkForeignChain(spec: Testnet['spec'], protocol: ForeignProtocol): RuleViolation[] {
   const violation = (path: Path, fix = 'remove it'): RuleViolation => ({
     path,
     atKey: true,
     message: `does not apply to the protocol \`${protocol}\``,
     fix,
   })
-  const given = (at: Path, fields: readonly string[]): RuleViolation[] =>
+  const refuseWritten = (at: Path, fields: readonly string[]): RuleViolation[] =>
     fields
       .map(field => [...at, ...field.split('.')])
       .filter(path => valueAt({ spec }, path) !== undefined)
@@ -97,7 +103,8 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
             fix: `write at least ${shortest.leastMs}ms`,
           },
         ]),
-    // Clients have their own rules of finality. Only the length of an epoch and the quorum of an unknown program are written down.
+    // Clients have their own rules of finality. Only the length of an epoch and the quorum of an unknown program are
+    // written down.
     ...(['checkpointInterval', 'quorum'] as const).flatMap(field =>
       finality[field] === usualFinality[field] || (field === 'quorum' ? protocol === 'exec' : hasEpochs)
         ? []
@@ -107,10 +114,10 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
     ...checkPromises(spec, protocol),
     ...checkTransactionSource(spec),
     ...checkSeeds(spec, protocol),
-    ...given(['spec'], ownFields),
+    ...refuseWritten(['spec'], ownFields),
     ...(spec.network.stack === 'gossipsub' ? [] : [violation(['spec', 'network', 'stack'])]),
     ...(spec.chain.genesis.accounts.length === 0 ? [] : [violation(['spec', 'chain', 'genesis', 'accounts'])]),
-    ...given(['spec', 'defaults'], ownLayerFields),
+    ...refuseWritten(['spec', 'defaults'], ownLayerFields),
     ...spec.groups.flatMap(({ role, client, overrides }, index) => {
       const at: Path = ['spec', 'groups', index]
       return [
@@ -124,8 +131,8 @@ export function checkProtocol({ spec }: Testnet): RuleViolation[] {
                 fix: 'write `role: validator` for nodes that produce blocks, `role: full` for others',
               },
             ]),
-        ...given(at, ownLayerFields),
-        ...overrides.flatMap((_, position) => given([...at, 'overrides', position], ownLayerFields)),
+        ...refuseWritten(at, ownLayerFields),
+        ...overrides.flatMap((_, position) => refuseWritten([...at, 'overrides', position], ownLayerFields)),
       ]
     }),
   ]
@@ -175,7 +182,7 @@ function checkSeeds({ groups, network }: Testnet['spec'], protocol: ForeignProto
   return [{ path: ['spec', 'network', 'topology'], message, fix: 'remove it, or the group with `role: bootstrap`' }]
 }
 
-/** A client speaks the protocol of the testnet, and one without a preset is described. */
+/** Checks that the client speaks the protocol of the testnet, and that a client without a preset has `exec`. */
 function checkClient(client: ClientSettings | undefined, at: Path, protocol: ForeignProtocol): RuleViolation[] {
   const name = codePresetOf(client)
   const presets = presetsFor(protocol)
@@ -205,7 +212,10 @@ const published = namesIn(protocolSpecs).filter(name => describeProtocol(name).h
 const hasReleaseImageInCel =
   "(group.?release.orValue('previous') == 'next' ? self.?releases.?next.?image : self.?releases.?previous.?image).hasValue()"
 
-/** The rules for the API server. On one machine no image is needed. */
+/**
+ * With these rules the API server demands an image for a client that has no published one. On one machine no image is
+ * needed.
+ */
 export const protocolRules: readonly Rule[] = [
   {
     path: 'spec',

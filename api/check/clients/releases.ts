@@ -19,6 +19,10 @@ type Spec = Testnet['spec']
 
 const at = (...path: Path): Path => ['spec', 'releases', ...path]
 
+/**
+ * Checks that the two releases differ, that their promises fit together, and that each group can start with its
+ * release.
+ */
 export function checkReleases({ spec }: Testnet): RuleViolation[] {
   const { releases, groups } = spec
   if (!releases)
@@ -40,7 +44,7 @@ export function checkReleases({ spec }: Testnet): RuleViolation[] {
   ]
 }
 
-/** Whether the two releases differ for every group. */
+/** Returns whether the two releases differ for every group. */
 export const hasTwoBuilds = (spec: Spec): boolean =>
   spec.groups.every(({ client }) => {
     const builds = releaseName.options.map(release => {
@@ -50,7 +54,9 @@ export const hasTwoBuilds = (spec: Spec): boolean =>
     return new Set(builds).size > 1
   })
 
-/** Applies the rules of a client to the fields of the release. Every group runs it, so the first problem stands for all. */
+/**
+ * Applies the rules of a client to the fields of the release. Every group runs it, so the first problem stands for all.
+ */
 function checkBuild(spec: Spec, name: ReleaseName): RuleViolation[] {
   const { command, version, args = [] } = spec.releases?.[name] ?? {}
   return spec.groups
@@ -92,7 +98,10 @@ function checkPromises({ sideBySide, downgrade, syncsOldBlocks, halt }: Releases
   ]
 }
 
-/** Where the releases cannot run side by side, a node must start with the one that fits the first block that it executes. */
+/**
+ * Where the releases cannot run side by side, a node must start with the one that fits the first block that it
+ * executes.
+ */
 function checkStarts({ groups }: Spec, { sideBySide, syncsOldBlocks, halt }: Releases): RuleViolation[] {
   if (sideBySide || groups.every(({ release }) => release === 'next')) return []
   return groups.flatMap(({ release, joins, sync }, index) => {

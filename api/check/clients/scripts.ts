@@ -24,7 +24,7 @@ export interface PathWord {
 /** Returns the words of all commands that are paths relative to the Testnet's file. */
 export function pathWordsOf({ groups, services = [], bridges = [], releases }: Spec): PathWord[] {
   const found: PathWord[] = []
-  /** `first`: the position of the first of these words in its command. */
+  /** Collects the paths among the words. `first` is the position of the first word in its command. */
   const scan = (owner: string, path: Path, words: readonly string[] = [], first = 0): void => {
     for (const [index, word] of words.entries())
       if (isPathWord(word, first + index)) {
@@ -43,7 +43,7 @@ export function pathWordsOf({ groups, services = [], bridges = [], releases }: S
       scan(name, ['releases', release, 'args'], build?.args, 1)
     }
     scan(name, ['releases', 'halt', 'command'], releases?.halt?.command)
-    // `client.command` takes the place of that program.
+    // `client.command` or the command of a release replaces the program of `exec.command`, which is then not needed.
     const isReplaced = releaseName.options.every(release => releases?.[release]?.command ?? command)
     const own = (field: Path, words: readonly string[] = []): void => {
       const skipped = isReplaced && words[0] === exec.command?.[0] ? 1 : 0
@@ -67,6 +67,7 @@ export function pathWordsOf({ groups, services = [], bridges = [], releases }: S
   return found
 }
 
+/** Checks the total size of `spec.scripts`, and that each script has a path of its own. */
 export function checkScripts({ spec: { scripts = [] } }: Testnet): RuleViolation[] {
   const bytes = scripts.reduce((sum, { text = '' }) => sum + new TextEncoder().encode(text).length, 0)
   if (bytes > MAX_SCRIPTS_BYTES)
@@ -87,7 +88,10 @@ export function checkScripts({ spec: { scripts = [] } }: Testnet): RuleViolation
   })
 }
 
-/** Returns what a Testnet lacks of the files that pods cannot read beside its file. */
+/**
+ * Checks that a Testnet for a cluster contains all files that its commands name, because a pod cannot read the files
+ * beside the Testnet's file.
+ */
 export function checkShipped(spec: Spec): RuleViolation[] {
   const { scripts = [] } = spec
   const fix = 'use `trellis up FILE`, or give kubectl, Helm or Argo CD what `trellis plan FILE --resolved` prints'

@@ -31,6 +31,7 @@ export const serviceRules: readonly Rule[] = [
   { ...needsImage('spec.services[]'), message: 'is missing: in a cluster, name the image in which the service runs' },
 ]
 
+/** Checks the name, the command, the used nodes, the ports and the requests of each service. */
 export const checkServiceSettings = ({ spec }: Testnet): RuleViolation[] =>
   (spec.services ?? []).flatMap((service, index) =>
     [
@@ -64,8 +65,10 @@ const namesIn = (groups: Spec['groups']): string[] =>
 export const usableNodeNames = ({ groups }: Spec): string[] =>
   namesIn(groups.filter(({ role, joins }) => role !== 'twin' && role !== 'attacker' && !joins))
 
+/** Checks that a service uses only nodes and services that run from the start, and that the uses form no cycle. */
 function checkUses(service: ServiceSettings, spec: Spec): RuleViolation[] {
-  const needs = new Map(spec.services!.map(each => [each.name, usedServicesOf(each)]))
+  const { services = [] } = spec
+  const needs = new Map(services.map(each => [each.name, usedServicesOf(each)]))
   const all = namesIn(spec.groups)
   const names = [...usableNodeNames(spec), ...needs.keys()]
   const other = `name a node such as \`${names[0]}\``

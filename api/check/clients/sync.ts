@@ -8,10 +8,13 @@ import { protocolOf, runsClients, type Testnet, type TestnetGroup } from '../../
 const OF_CLIENTS = 'of the clients of other projects, only geth, CometBFT and Cosmos nodes can start from a snapshot'
 const OF_LIGHT_NODES = 'a light node keeps no state, so it cannot start from a snapshot'
 
+/** Checks that each group with `sync: snapshot` can start from a snapshot, and that one exists when it joins. */
 export function checkSync({ spec }: Testnet): RuleViolation[] {
   if (hasStateSync(spec) || (spec.chain.execution && protocolOf(spec) === 'trellis')) return checkStateSync(spec)
-  const obstacle = ({ role }: TestnetGroup): string | false =>
-    runsClients(spec) ? OF_CLIENTS : role === 'light' && OF_LIGHT_NODES
+  const obstacle = ({ role }: TestnetGroup): string | undefined => {
+    if (runsClients(spec)) return OF_CLIENTS
+    return role === 'light' ? OF_LIGHT_NODES : undefined
+  }
   return spec.groups.flatMap((group, index) => {
     const message = group.sync === 'snapshot' && obstacle(group)
     return message ? [{ path: ['spec', 'groups', index, 'sync'], message, fix: 'remove `sync`' }] : []

@@ -1,10 +1,12 @@
+// The rules of twins. A twin is a second node with the signing key of a validator.
 import type { RuleViolation } from '../../parsing/errors.ts'
 import { isProducer, isTwin } from '../../testnet/roles.ts'
 import type { Testnet } from '../../testnet/testnet.ts'
 
-/** The fault starts a twin, and it has the peers of its validator. */
+/** A twin cannot have these fields, because a fault starts it and it has the peers of its validator. */
 const unfitFields = ['joins', 'peers', 'reachable', 'expose'] as const
 
+/** Checks that each group of twins copies one group of validators, and has no more nodes than that group. */
 export function checkTwins({ spec: { groups } }: Testnet): RuleViolation[] {
   const validators = groups.filter(isProducer)
   const names = validators.map(({ name }) => name).join(', ')

@@ -6,11 +6,12 @@ import type { Path, RuleViolation } from '../../parsing/errors.ts'
 import type { Testnet } from '../../testnet/testnet.ts'
 import { checkPodContents } from './pod-contents.ts'
 
-/** Services, network policies and controllers select pods by these. */
+/** Services, network policies and controllers select pods by these labels, so a user must not set them. */
 const RESERVED_LABEL =
   /^((trellis\.dev|(statefulset|apps|batch)\.kubernetes\.io)\/.*|app\.kubernetes\.io\/(name|instance|managed-by|part-of)|controller-revision-hash|controller-uid|job-name)$/
 const RESERVED_ANNOTATION = /^trellis\.dev\//
 
+/** Checks every `pod` and `expose` of a Testnet. */
 export const checkPlatform = ({ spec }: Testnet): RuleViolation[] => [
   ...checkPod(spec.defaults.pod, ['spec', 'defaults', 'pod']),
   ...checkPod(spec.chaos?.runnerPod, ['spec', 'chaos', 'runnerPod']),
@@ -20,6 +21,7 @@ export const checkPlatform = ({ spec }: Testnet): RuleViolation[] => [
   ]),
 ]
 
+/** Refuses reserved labels and annotations in the `pod` at this path, and checks its variables and volumes. */
 export const checkPod = (pod: PodOptions | undefined, path: Path): RuleViolation[] => [
   ...reserved(pod?.labels, RESERVED_LABEL, [...path, 'labels']),
   ...reserved(pod?.annotations, RESERVED_ANNOTATION, [...path, 'annotations']),

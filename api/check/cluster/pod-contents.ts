@@ -17,6 +17,7 @@ function overlapsOwnFolder(mountPath: string): boolean {
   return path === '/tmp/' || OWN_FOLDERS.some(own => path.startsWith(`${own}/`) || `${own}/`.startsWith(path))
 }
 
+/** Checks the variables, the volumes and the user of the `pod` at this path. */
 export function checkPodContents(pod: PodOptions | undefined, path: Path): RuleViolation[] {
   const { env = [], envFrom = [], volumes = [], volumeMounts = [], securityContext } = pod ?? {}
   const violations: RuleViolation[] = []

@@ -7,6 +7,10 @@ import type { TestnetGroup } from '../../testnet/testnet.ts'
 const commands = ['status', 'watch', 'submit', 'lookup', 'read'] as const
 const files = [['cookieFile'], ['tls', 'ca'], ['tls', 'cert'], ['tls', 'key']]
 
+/**
+ * Refuses commands and files in the client of a group that selects pods. The paths of the violations begin below the
+ * group.
+ */
 export function checkPodReading({ pods, client }: TestnetGroup): RuleViolation[] {
   if (!pods) return []
   const exec = client?.exec ?? {}

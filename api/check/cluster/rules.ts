@@ -1,14 +1,15 @@
-// Rules between fields as an API server can judge them: CEL (https://kubernetes.io/docs/reference/using-api/cel/) in the
-// custom resource definitions. An API server refuses rules whose cost it cannot bound, and they cannot read a field that has
-// several forms, such as `client`.
+// Rules between fields as an API server can judge them: CEL (https://kubernetes.io/docs/reference/using-api/cel/) in
+// the custom resource definitions. An API server refuses rules whose cost it cannot bound, and they cannot read a field
+// that has several forms, such as `client`.
 import { producerRoles } from '../../testnet/roles.ts'
 
+/** A validation rule of a custom resource definition. */
 export interface Rule {
-  /** Where `self` is: `spec`, `spec.groups[]`. */
+  /** The path of the value that the rule calls `self`, such as `spec` or `spec.groups[]`. */
   readonly path: string
   readonly rule: string
   readonly message: string
-  /** The field that the message is about, relative to `path`: `.weight`. */
+  /** The field that the message is about, relative to `path`, such as `.weight`. */
   readonly fieldPath?: string
 }
 
@@ -32,14 +33,23 @@ export interface KindRules {
   readonly rules: readonly Rule[]
   /** The rules that read a field with several forms. */
   readonly validations?: readonly PolicyValidation[]
-  /** The paths of the objects and lists of objects that a rule refuses in a cluster. The definition omits their fields. */
+  /**
+   * The paths of the objects and lists of objects that a rule refuses in a cluster. The definition omits their fields.
+   */
   readonly localFields?: readonly string[]
-  /** Whether the API server leaves the defaults to the parser, apart from those of fields that a rule reads without `has`. */
+  /**
+   * Whether the API server leaves the defaults to the parser, apart from those of fields that a rule reads without
+   * `has`.
+   */
   readonly omitsDefaults?: boolean
-  /** The fix for each list that was removed, by its path. An API server would silently drop a field that it does not know. */
+  /**
+   * The fix for each list that was removed, by its path. An API server would silently drop a field that it does not
+   * know.
+   */
   readonly formerFields?: ReadonlyMap<string, string>
   /**
-   * Key fields of list items, none for a list of texts: duplicates are refused, and server-side apply can own single items.
+   * The key fields of each list, by its path. A list of texts has none. The API server refuses duplicates in these
+   * lists, and server-side apply can own single items.
    */
   readonly listKeys: Readonly<Record<string, readonly string[]>>
 }

@@ -1,12 +1,13 @@
-// The rules of a Testnet for the API server: what cannot change, which nodes of others it may select, and what only a cluster
-// needs. The operator checks all other rules with the functions of this folder, and reports them in a condition (ADR 29).
+// The rules of a Testnet for the API server: what cannot change, which nodes of others it may select, and what only a
+// cluster needs. The operator checks all other rules with the functions of this folder, and reports them in a condition
+// (ADR 29).
 
 import { familyRules } from '../../../clients/families/specs.ts'
 import { ONLY_PODS } from '../../cluster/pod-members.ts'
 import { protocolRules } from '../clients/protocol.ts'
 import { serviceRules } from '../clients/services.ts'
-import { resolvedValidations } from '../resolved.ts'
-import type { KindRules, Rule } from './rules.ts'
+import { CLIENTS_IN_CEL, resolvedValidations } from '../resolved.ts'
+import type { KindRules, PolicyValidation, Rule } from './rules.ts'
 import { unchangeableRules } from './unchangeable.ts'
 
 const localFields = [
@@ -14,6 +15,7 @@ const localFields = [
   ...['nodes', 'commands', 'containers'].map(field => ({ path: 'spec.groups[]', field })),
 ]
 
+/** This CEL expression is true when the testnet selects pods that others have started. */
 const SELECTS = 'has(self.groups[0].pods)'
 
 const selectionRules: readonly Rule[] = [
@@ -49,9 +51,19 @@ const selectionRules: readonly Rule[] = [
   },
 ]
 
+/**
+ * `client` is a name or an object, so it has no type in the definition. The API server would otherwise store `client:
+ * 5`.
+ */
+const clientTypeValidation: PolicyValidation = {
+  expression: `${CLIENTS_IN_CEL}.all(client, type(client) == map || type(client) == string)`,
+  messageExpression:
+    "'spec.groups[].client must be the name of a preset or an object: write for example `client: cometbft`'",
+}
+
 export const testnetRules: KindRules = {
   rules: [...selectionRules, ...protocolRules, ...serviceRules, ...familyRules, ...unchangeableRules],
-  validations: resolvedValidations,
+  validations: [clientTypeValidation, ...resolvedValidations],
   localFields: localFields.map(({ path, field }) => `${path}.${field}`),
   listKeys: {
     'spec.groups': ['name'],

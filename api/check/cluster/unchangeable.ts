@@ -1,12 +1,12 @@
-// The fields that a live network cannot change: identities, genesis, protocol and volumes. One table for the API server's rules
-// (CEL with oldSelf) and for the reference page.
+// The fields that cannot change in a live testnet: its identities, genesis, protocol and volumes. One table gives both
+// the API server's rules (CEL with `oldSelf`) and the list on the reference page.
 import { builtInLoad } from '../../testnet/testnet.ts'
 import { isGiven, isProducerInCel, type Rule } from './rules.ts'
 
 interface Unchangeable {
   readonly at: 'spec' | 'spec.network' | 'spec.defaults' | 'spec.groups[]' | 'spec.services[]'
   readonly field: string
-  /** `presence`: the value may change, but the field cannot be added or removed. */
+  /** With `presence`, the value may change, but the field cannot be added or removed. */
   readonly compare?: 'value' | 'presence'
   /** The value of an absent field. */
   readonly fallback?: number
@@ -19,7 +19,7 @@ interface Unchangeable {
 const NEW_TESTNET = 'create a new testnet'
 const PART_OF_GENESIS = 'is part of the genesis and cannot change'
 const VOLUMES = 'because the volumes of a group cannot change'
-// Not miners: those of a new group would have no weight.
+// A group of validators cannot be replaced, because the validators of a new group would have no weight.
 const NEW_GROUP = `${NEW_TESTNET}, or replace a group without validators with a group of another name`
 
 const storageOf = (at: Unchangeable['at'], fix = NEW_GROUP): readonly Unchangeable[] => [
@@ -51,7 +51,7 @@ const unchangeable: readonly Unchangeable[] = [
   ...storageOf('spec.services[]', 'give the service another name'),
 ]
 
-/** The rule on weights for overrides, which can be added and removed with their nodes. */
+/** The weight in an override has a rule of its own, because overrides can be added and removed with their nodes. */
 const overrideWeight = {
   message: `the weight of a node ${PART_OF_GENESIS}`,
   fix: NEW_TESTNET,
@@ -64,7 +64,7 @@ export const unchangeableFields: readonly { readonly path: string; readonly mess
     { path: 'spec.groups[].overrides[].weight', ...overrideWeight },
   ]
 
-/** The same rules for the API server. */
+/** The API server enforces the unchangeable fields with these rules. */
 export const unchangeableRules: readonly Rule[] = [
   ...unchangeable.map(
     (entry): Rule => ({
@@ -82,15 +82,18 @@ export const unchangeableRules: readonly Rule[] = [
   },
 ]
 
+/** Returns CEL that is true when the field is the same in the new and the old object. */
 function sameInBoth({ field, compare = 'value', fallback }: Unchangeable): string {
-  const [is, was] = ['self', 'oldSelf'].map(object => ({ given: isGiven(object, field), value: `${object}.${field}` }))
-  if (compare === 'presence') return `(${is!.given}) == (${was!.given})`
-  if (fallback !== undefined) {
-    const [now, old] = [is, was].map(side => `(${side!.given} ? ${side!.value} : ${fallback})`)
-    return `${now} == ${old}`
-  }
-  // Optional values would be shorter, but the server cannot bound the cost of comparing them.
-  return `(${is!.given}) == (${was!.given}) && (!(${is!.given}) || !(${was!.given}) || ${is!.value} == ${was!.value})`
+  const isPresent = isGiven('self', field)
+  const wasPresent = isGiven('oldSelf', field)
+  const newValue = `self.${field}`
+  const oldValue = `oldSelf.${field}`
+  const samePresence = `(${isPresent}) == (${wasPresent})`
+  if (compare === 'presence') return samePresence
+  if (fallback !== undefined)
+    return `(${isPresent} ? ${newValue} : ${fallback}) == (${wasPresent} ? ${oldValue} : ${fallback})`
+  // CEL's optional values would be shorter, but the API server cannot bound the cost of comparing them.
+  return `${samePresence} && (!(${isPresent}) || !(${wasPresent}) || ${newValue} == ${oldValue})`
 }
 
 /** Returns CEL for the index and weight of the overrides of nodes that exist before and after. */
