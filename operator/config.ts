@@ -13,7 +13,7 @@ const podChoice = z.strictObject({ namespace: labels.default({}), pod: labels })
 // Converts quantities to the API server's own notation; otherwise each stored object would seem to have been changed.
 const processorTime = cpu({ min: '1m', max: '1024' }).transform(canonicalCpu)
 const bytes = memory({ min: '1Mi', max: '16Ti' }).transform(canonicalMemory)
-/** The resources of pods, with defaults. */
+/** Returns the schema for the resources of a pod, with these defaults. */
 const resources = (usual: { readonly cpu: string; readonly memory: string; readonly memoryLimit: string }) =>
   z
     .strictObject({
@@ -30,22 +30,22 @@ function checkOptions(options: PodOptions, context: z.RefinementCtx): void {
 }
 
 export const operatorConfigSchema = z.strictObject({
-  /** Namespaces whose Testnets are served; all when empty. */
+  /** The operator serves the Testnets of these namespaces, or of all if the list is empty. */
   namespaces: z.array(name).max(64).default([]),
-  /** Namespace of the operator and of its lease. */
+  /** The namespace of the operator and of its lease. */
   namespace: name,
-  /** Name of the lease: the chart's full name. */
+  /** The name of the lease, which is the chart's full name. */
   lease: name.default('trellis-operator'),
   listen: z
     .strictObject({
       host: z.string().default('0.0.0.0'),
-      /** /healthz, /readyz, /metrics */
+      /** The port of /healthz, /readyz and /metrics. */
       health: z.int().min(0).max(65_535).default(8081),
-      /** The read API. */
+      /** The port of the read API. */
       api: z.int().min(0).max(65_535).default(8082),
     })
     .prefault({}),
-  /** Defaults for nodes whose Testnet does not set these. */
+  /** The defaults for nodes, where their Testnet sets nothing else. */
   nodes: z.strictObject({
     image: z.string().min(1).max(512),
     imagePullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']).default('IfNotPresent'),
@@ -57,17 +57,20 @@ export const operatorConfigSchema = z.strictObject({
     scrapeAnnotations: z.boolean().optional(),
   }),
   limits: chartLimitsSchema.prefault({}),
-  /** Runners of ChaosExperiments. Without this field experiments are ignored. */
+  /** The settings for the runners of ChaosExperiments. Without this field, the operator ignores experiments. */
   runner: z
     .strictObject({
-      /** The operator's image. */
+      /** Runners use the operator's own image. */
       image: z.string().min(1).max(512),
       imagePullPolicy: z.enum(['Always', 'IfNotPresent', 'Never']).default('IfNotPresent'),
       imagePullSecrets: z.array(name).max(16).default([]),
       architecture,
       /** The role with a runner's rights, which the operator binds. A Role must exist in every served namespace. */
       role: z.strictObject({ kind: z.enum(['ClusterRole', 'Role']), name }),
-      /** Name of the admission policy for privileged fields, of its binding, and of the ClusterRole for steps. Without it none run. */
+      /**
+       * The name of the admission policy for privileged fields, of its binding, and of the ClusterRole for steps.
+       * Without it, no privileged field runs.
+       */
       commands: name.optional(),
       /** The URL of the store of results. Without it no evidence is kept. */
       results: z.url().optional(),
@@ -79,10 +82,10 @@ export const operatorConfigSchema = z.strictObject({
       scrapeAnnotations: z.boolean().optional(),
     })
     .optional(),
-  /** Pods that may connect to nodes: those of the operator and of the scraper. */
+  /** These two select the pods that may connect to nodes: those of the operator, and those that scrape metrics. */
   operator: podChoice,
   scraper: podChoice.optional(),
-  /** Testnets reconciled at the same time. */
+  /** The operator reconciles this many testnets at the same time. */
   concurrency: z.int().min(1).max(64).default(4),
   logLevel: z.enum(['error', 'warn', 'info', 'debug']).default('info'),
 })

@@ -9,46 +9,51 @@ import type { Testnet } from '../api/testnet/testnet.ts'
 import { matchesWildcards } from '../foundation/text/wildcard.ts'
 
 type Spec = Testnet['spec']
-/** A value, and its place in the Testnet. */
-type Wish = readonly [path: Path, value: string]
+/** A value that a Testnet asks for, and its path in the spec. */
+type RequestedValue = readonly [path: Path, value: string]
 
 interface ChartLimit {
   /** What the chart allows by default. */
   readonly usual: readonly string[]
-  readonly wishes: (spec: Spec) => Wish[]
-  /** Default: the entries are patterns with `*`. */
+  readonly requested: (spec: Spec) => RequestedValue[]
+  /** Returns whether the chart's entries allow a value. By default, the entries are patterns with `*`. */
   readonly allows?: (entries: readonly string[], value: string) => boolean
 }
 
-/** The value of a wish that has no name, which only the entry `*` allows. */
+/** This stands for a requested value that has no name, such as a selector. Only the entry `*` allows it. */
 const ANY = '*'
-/** No Service, policy or controller of anyone else has a reason to look at these keys. */
+/** These keys are allowed by default, because no other Service, policy or controller has a reason to look at them. */
 const OWN_KEYS = ['user.trellis.dev/*']
-/** Anyone who gives an object such a name means it for the authors of Testnets. */
+/** These names are allowed by default, because whoever gives an object such a name means it for Testnets. */
 const OWN_NAMES = ['trellis-user-*']
 
 const inPods =
-  (pick: (pod: PodOptions) => Wish[]) =>
-  ({ defaults, groups, chaos }: Spec): Wish[] => [
+  (pick: (pod: PodOptions) => RequestedValue[]) =>
+  ({ defaults, groups, chaos }: Spec): RequestedValue[] => [
     ...below(['defaults', 'pod'], pick(defaults.pod ?? {})),
     ...groups.flatMap(({ pod = {} }, index) => below(['groups', index, 'pod'], pick(pod))),
     ...below(['chaos', 'runnerPod'], pick(chaos?.runnerPod ?? {})),
   ]
 const inExposed =
-  (pick: (expose: Expose) => Wish[]) =>
-  ({ groups }: Spec): Wish[] =>
+  (pick: (expose: Expose) => RequestedValue[]) =>
+  ({ groups }: Spec): RequestedValue[] =>
     groups.flatMap(({ expose }, index) => (expose ? below(['groups', index, 'expose'], pick(expose)) : []))
-const inRoutes = (pick: (route: NonNullable<Expose['ingress' | 'httpRoute']>) => Wish[], expose: Expose): Wish[] =>
+const inRoutes = (
+  pick: (route: NonNullable<Expose['ingress' | 'httpRoute']>) => RequestedValue[],
+  expose: Expose,
+): RequestedValue[] =>
   (['ingress', 'httpRoute'] as const).flatMap(field => (expose[field] ? below([field], pick(expose[field])) : []))
 
-const below = (path: Path, wishes: readonly Wish[]): Wish[] => wishes.map(([at, value]) => [[...path, ...at], value])
-const one = (path: Path, value: string | undefined): Wish[] => (value === undefined ? [] : [[path, value]])
-const keys = (field: string, values: object = {}): Wish[] => Object.keys(values).map(key => [[field], key])
+const below = (path: Path, requested: readonly RequestedValue[]): RequestedValue[] =>
+  requested.map(([at, value]) => [[...path, ...at], value])
+const one = (path: Path, value: string | undefined): RequestedValue[] => (value === undefined ? [] : [[path, value]])
+const keys = (field: string, values: object = {}): RequestedValue[] => Object.keys(values).map(key => [[field], key])
 
-/** Returns all values at the paths below an object of Kubernetes, in which `*` is any item of a list. */
-const at = (value: unknown, ...paths: string[]): Wish[] => paths.flatMap(path => follow(value, path.split('.')))
+/** Returns all values at the dotted paths below a Kubernetes object. A `*` in a path stands for each item of a list. */
+const at = (value: unknown, ...paths: string[]): RequestedValue[] =>
+  paths.flatMap(path => follow(value, path.split('.')))
 
-function follow(value: unknown, [part, ...rest]: readonly string[]): Wish[] {
+function follow(value: unknown, [part, ...rest]: readonly string[]): RequestedValue[] {
   if (value === undefined || value === null) return []
   if (part === undefined) return [[[], typeof value === 'string' ? value : ANY]]
   const steps = part === '*' && Array.isArray(value) ? [...value.keys()] : [part]
@@ -56,18 +61,20 @@ function follow(value: unknown, [part, ...rest]: readonly string[]): Wish[] {
 }
 
 const table = {
-  podLabels: { usual: OWN_KEYS, wishes: inPods(({ labels }) => keys('labels', labels)) },
-  podAnnotations: { usual: OWN_KEYS, wishes: inPods(({ annotations }) => keys('annotations', annotations)) },
-  priorityClasses: { usual: [], wishes: inPods(pod => one(['priorityClassName'], pod.priorityClassName)) },
+  podLabels: { usual: OWN_KEYS, requested: inPods(({ labels }) => keys('labels', labels)) },
+  podAnnotations: { usual: OWN_KEYS, requested: inPods(({ annotations }) => keys('annotations', annotations)) },
+  priorityClasses: { usual: [], requested: inPods(pod => one(['priorityClassName'], pod.priorityClassName)) },
   tolerations: {
     usual: [],
-    wishes: inPods(({ tolerations = [] }) => tolerations.map(({ key }, index) => [['tolerations', index], key || ANY])),
+    requested: inPods(({ tolerations = [] }) =>
+      tolerations.map(({ key }, index) => [['tolerations', index], key || ANY]),
+    ),
   },
-  // Webhooks give pods the cloud credentials of their account even without its token.
-  serviceAccounts: { usual: [], wishes: inPods(pod => one(['serviceAccountName'], pod.serviceAccountName)) },
+  // Accounts are limited because webhooks give a pod the cloud credentials of its account, even without the token.
+  serviceAccounts: { usual: [], requested: inPods(pod => one(['serviceAccountName'], pod.serviceAccountName)) },
   secrets: {
     usual: OWN_NAMES,
-    wishes: inPods(pod =>
+    requested: inPods(pod =>
       at(
         pod,
         'imagePullSecrets.*.name',
@@ -79,14 +86,14 @@ const table = {
   },
   configMaps: {
     usual: OWN_NAMES,
-    wishes: inPods(pod =>
+    requested: inPods(pod =>
       at(pod, 'env.*.valueFrom.configMapKeyRef.name', 'envFrom.*.configMapRef.name', 'volumes.*.configMap.name'),
     ),
   },
   volumeClaims: {
     usual: OWN_NAMES,
     // A new claim can copy another one, or bind a volume that exists.
-    wishes: inPods(pod =>
+    requested: inPods(pod =>
       at(
         pod,
         'volumes.*.persistentVolumeClaim.claimName',
@@ -98,37 +105,37 @@ const table = {
   },
   egress: {
     usual: ['namespace'],
-    wishes: inPods(pod => [
-      ...at(pod, 'egress.*.to.*.podSelector').map(([path]): Wish => [path, 'namespace']),
-      ...at(pod, 'egress.*.to.*.namespaceSelector').map(([path]): Wish => [path, 'cluster']),
+    requested: inPods(pod => [
+      ...at(pod, 'egress.*.to.*.podSelector').map(([path]): RequestedValue => [path, 'namespace']),
+      ...at(pod, 'egress.*.to.*.namespaceSelector').map(([path]): RequestedValue => [path, 'cluster']),
       ...at(pod, 'egress.*.to.*.ipBlock.cidr'),
     ]),
     allows: allowsRange,
   },
-  serviceTypes: { usual: ['ClusterIP'], wishes: inExposed(({ type = 'ClusterIP' }) => one(['type'], type)) },
+  serviceTypes: { usual: ['ClusterIP'], requested: inExposed(({ type = 'ClusterIP' }) => one(['type'], type)) },
   sourceRanges: {
     usual: ['10.0.0.0/8', '172.16.0.0/12', '192.168.0.0/16', 'fc00::/7'],
-    wishes: inExposed(({ type = 'ClusterIP', from = [] }) =>
+    requested: inExposed(({ type = 'ClusterIP', from = [] }) =>
       type === 'ClusterIP' ? [] : from.flatMap(({ ipBlock }, index) => one(['from', index, 'ipBlock'], ipBlock?.cidr)),
     ),
     allows: allowsRange,
   },
   exposeAnnotations: {
     usual: OWN_KEYS,
-    wishes: inExposed(expose => [
+    requested: inExposed(expose => [
       ...keys('annotations', expose.annotations),
       ...inRoutes(({ annotations }) => keys('annotations', annotations), expose),
     ]),
   },
   hosts: {
     usual: [],
-    wishes: inExposed(expose =>
+    requested: inExposed(expose =>
       inRoutes(({ hosts }) => Object.entries(hosts).map(([endpoint, host]) => [['hosts', endpoint], host]), expose),
     ),
   },
   tlsSecrets: {
     usual: [],
-    wishes: inExposed(({ ingress }) => one(['ingress', 'tlsSecretName'], ingress?.tlsSecretName)),
+    requested: inExposed(({ ingress }) => one(['ingress', 'tlsSecretName'], ingress?.tlsSecretName)),
   },
 } satisfies Record<string, ChartLimit>
 
@@ -146,15 +153,15 @@ export const chartLimitsSchema = z.strictObject({
 })
 export type ChartLimits = z.infer<typeof chartLimitsSchema>
 
-/** Allows a Testnet everything. */
+/** These limits allow a Testnet everything. */
 export const openLimits: ChartLimits = chartLimitsSchema.parse(
   Object.fromEntries(chartLimits.map(([name]) => [name, ['*']])),
 )
 
 /** Returns a violation for each value of the Testnet that the limits do not allow. */
 export const checkChartLimits = (spec: Spec, limits: ChartLimits): RuleViolation[] =>
-  chartLimits.flatMap(([name, { wishes, allows = matchesWildcards }]) =>
-    wishes(spec)
+  chartLimits.flatMap(([name, { requested, allows = matchesWildcards }]) =>
+    requested(spec)
       .filter(([, value]) => !(value === ANY ? limits[name].includes(ANY) : allows(limits[name], value)))
       .map(([path, value]) => ({
         path: ['spec', ...path],

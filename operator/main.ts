@@ -14,7 +14,7 @@ import { StartError } from './runtime/start-error.ts'
 
 const USAGE = 'usage: node main.ts --config FILE'
 const MAX_CONFIG_CHARS = 1_048_576
-/** Limit for the shutdown. The pod's grace period is 30 s, and finishing the work takes 20 s at most. */
+/** The shutdown may take this long. The pod's grace period is 30 s, and finishing the work takes 20 s at most. */
 const STOP_WITHIN_MS = 28_000
 
 let log = new Log({ write: line => process.stdout.write(line) })
@@ -56,7 +56,8 @@ async function readConfig(file: string): Promise<OperatorConfig> {
 async function main(): Promise<void> {
   const config = await readConfig(configFile())
   const kubeConfig = credentials()
-  // Unique to the process, because a restarted container must not take the lease of its predecessor for its own.
+  // The identity is unique to the process, so that a restarted container does not mistake its predecessor's lease for
+  // its own.
   const identity = `${hostname()}_${randomBytes(4).toString('hex')}`
   log = new Log({ write: line => process.stdout.write(line), level: config.logLevel })
   const stop = new AbortController()

@@ -32,31 +32,31 @@ import { openStores } from './testnet/observing/stores.ts'
 
 export interface OperatorOptions {
   readonly config: OperatorConfig
-  /** Credentials and address of the API server. */
+  /** The address of the API server, and the credentials for it. */
   readonly kubeConfig: ConstructorParameters<typeof Api>[0]
   readonly log: Log
-  /** Unique to this process. */
+  /** The name of this process in the leader election. It must be unique. */
   readonly identity: string
-  /** Aborted for an orderly shutdown. */
+  /** Abort this signal for an orderly shutdown. */
   readonly stop: AbortSignal
   readonly electionTimes?: ElectionTimes
-  /** Without it the election runs in this thread. */
+  /** Makes the leader election. By default it runs in this thread. */
   readonly createLeader?: (options: LeaderOptions) => Leadership
   readonly pollTimes?: PollTimes
-  /** Time between two checks of a Secret; for tests. */
+  /** Tests can shorten the time between two checks of a Secret. */
   readonly recheckSecretsMs?: number
-  /** Duration and grace period of watches; for tests. */
+  /** Tests can shorten the duration and the grace period of watches. */
   readonly watchTimes?: WatchTimes
 }
 
 export interface RunningOperator {
   readonly ports: { readonly health: number; readonly api: number }
   readonly leader: Leadership
-  /** `lost`: another process leads, and this one should exit. */
+  /** Resolves when the operator has ended. `lost` means that another process leads, and this one should exit. */
   readonly ended: Promise<'lost' | 'stopped'>
 }
 
-/** Resolves when the ports are open. @throws system errors: EADDRINUSE, EACCES */
+/** Starts the operator, and resolves when its ports are open. @throws A system error, such as EADDRINUSE or EACCES. */
 export async function startOperator(options: OperatorOptions): Promise<RunningOperator> {
   const { config, kubeConfig, log, identity, stop, electionTimes, pollTimes, watchTimes } = options
   const registered = registerMetrics({ ...operatorMetrics, ...testnetMetrics }, { ofProcess: true })
@@ -204,7 +204,7 @@ function logElection(log: Log, note: LeaderNote): void {
   else log.warn('the lease could not be read or written', { error: note.message })
 }
 
-/** Logs each problem of an informer once, and its end. */
+/** Returns a function that logs each problem of an informer once, and logs when the problem is over. */
 function informerLogger(log: Log): (name: string, note: InformerNote) => void {
   const troubles = new Map<string, string>()
   return (name, note) => {
@@ -215,7 +215,7 @@ function informerLogger(log: Log): (name: string, note: InformerNote) => void {
     const { reason, next, delayMs } = note
     const known = troubles.get(name)
     troubles.set(name, reason)
-    // Streams that end are normal.
+    // It is normal for a stream to end, so that is logged only at the debug level.
     const fields = { objects: name, reason, next, delayMs }
     if (known === reason || next === 'watch') log.debug('a list or watch ended', fields)
     else log.warn('list or watch failed', { ...fields, ...(fixes[reason] && { fix: fixes[reason] }) })

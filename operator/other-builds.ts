@@ -13,13 +13,16 @@ export const AGENT_SELECTOR = 'app.kubernetes.io/name=trellis-agent'
 const STALE_IMAGE = 'If that changes nothing, install the images of one build under a new tag'
 
 export interface OtherBuilds {
-  /** A run is refused for `StalePods`. With `OwnImage`, the Testnet asks for that build, for example to test an upgrade. */
+  /**
+   * A run is refused for `StalePods`. `OwnImage` means that the Testnet asks for the other build, for example to test
+   * an upgrade.
+   */
   readonly reason: 'StalePods' | 'OwnImage'
   readonly what: string
   readonly fix: string
 }
 
-/** A build from before the ids reports none. */
+/** A node or net agent that reports its build. An old build without an id reports none. */
 type Reporter = Pick<NodeStatus, 'name' | 'build'>
 
 function describe(others: readonly Reporter[], own: string): string {
@@ -57,7 +60,7 @@ export function nodesOfOtherBuilds(
   }
 }
 
-/** Returns the same for net agents, which are named by their machines. */
+/** Returns the net agents of another build than `own`, named by their machines, or undefined if there are none. */
 export function agentsOfOtherBuilds(agents: readonly Reporter[], own: string | undefined): OtherBuilds | undefined {
   const others = agents.filter(({ build }) => build !== own)
   if (own === undefined || others.length === 0) return undefined

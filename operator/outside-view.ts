@@ -13,6 +13,7 @@ import type { ReadSource } from './read-api/source.ts'
 
 type Source = Pick<ReadSource, 'testnets' | 'nodes' | 'heads'>
 
+/** Returns the testnets and the experiments in progress, as the metrics show them. */
 export const outsideView = (source: Source, experiments: readonly StoredExperiment[]): OutsideView => ({
   testnets: seenTestnets(source),
   experiments: experiments.flatMap(seenExperiments),
@@ -24,7 +25,7 @@ function seenTestnets(source: Source): SeenTestnet[] {
       node => node.state !== 'not-joined' && followsChain(node),
     )
     const heads = source.heads({ namespace, name }) ?? []
-    // Only the heights of nodes that answered in the latest round: other views may have older ones.
+    // Only the nodes that answered in the latest round give heights, because the other views may be older.
     const answered = new Set(heads.flatMap(({ members }) => members))
     return {
       namespace,
@@ -35,7 +36,7 @@ function seenTestnets(source: Source): SeenTestnet[] {
       conditions: (status.conditions ?? [])
         .filter(condition => !isProgressCondition(condition) && condition.type !== SAME_BUILD)
         .map(({ type, status }) => ({ type, holds: status === 'True' })),
-      // Undefined before a new leader's first poll round, which differs from a network in which no node answers.
+      // This is undefined before a new leader's first poll round, to tell that from a network in which no node answers.
       heads: observedAt === null ? undefined : heads,
       heights: nodes.flatMap(({ name, height, finalized }) =>
         answered.has(name) && height !== null && finalized !== null ? [{ head: height, finalized }] : [],
@@ -44,7 +45,10 @@ function seenTestnets(source: Source): SeenTestnet[] {
   })
 }
 
-/** Returns the experiment on each of its testnets; none for one that is over, or for a schedule or repeats, whose runs are reported instead. */
+/**
+ * Returns one entry for each testnet of the experiment. It returns none if the experiment is over, and none for a
+ * schedule or repeats, whose runs are reported instead.
+ */
 function seenExperiments(stored: StoredExperiment): SeenExperiment[] {
   const { metadata, status = {} } = stored
   if (isOver(stored) || hasRuns(stored)) return []
@@ -62,8 +66,8 @@ function seenExperiments(stored: StoredExperiment): SeenExperiment[] {
 const verdicts = { Passed: 'passed', Failed: 'failed', Inconclusive: 'inconclusive', Aborted: 'aborted' } as const
 
 /**
- * The outcome of a run if `after` is the first status with one; undefined otherwise. The process that wrote that status
- * counts the run. Status writes are conditional on the version, so each run is counted exactly once.
+ * Returns the outcome of a run if `after` is the first status that has one, and otherwise undefined. The process that
+ * wrote that status counts the run. Status writes are conditional on the version, so each run is counted exactly once.
  */
 export function outcomeOf(stored: StoredExperiment, after: ExperimentStatus | undefined): RunOutcome | undefined {
   const testnet = testnetOf(stored)

@@ -6,7 +6,7 @@ import type { Testnet } from '../api/testnet/testnet.ts'
 
 type Spec = Testnet['spec']
 
-/** How the API server names each field. */
+/** Each pattern matches the API server's message about one field of `pod`. */
 const podFields: readonly (readonly [says: RegExp, field: keyof PodOptions])[] = [
   [/spec\.nodeSelector/, 'nodeSelector'],
   [/spec\.tolerations/, 'tolerations'],
@@ -25,14 +25,17 @@ const podFields: readonly (readonly [says: RegExp, field: keyof PodOptions])[] =
 
 type Layer = readonly [path: Path, pod: PodOptions | undefined]
 
-/** `layers`: the one that wins first. `chartValue`: where the value comes from when the Testnet does not have it. */
+/**
+ * Returns the field that a refusal is about. `layers` begins with the one that takes precedence. `chartValue` names the
+ * value in the chart that applies if no layer has the field.
+ */
 function podPlace(message: string, layers: readonly Layer[], chartValue: string): string | undefined {
   const field = podFields.find(([says]) => says.test(message))?.[1]
   if (!field) return undefined
-  const given = layers.flatMap(([path, pod]) => (pod?.[field] === undefined ? [] : [formatPath([...path, field])]))
-  if (given.length === 0) return `\`${chartValue}.${field}\` of the operator's chart`
-  // These add up, so any layer may have the refused one.
-  return field === 'labels' || field === 'annotations' ? given.join(' or ') : given[0]
+  const places = layers.flatMap(([path, pod]) => (pod?.[field] === undefined ? [] : [formatPath([...path, field])]))
+  if (places.length === 0) return `\`${chartValue}.${field}\` of the operator's chart`
+  // Labels and annotations are merged from all layers, so any of them may have the refused one.
+  return field === 'labels' || field === 'annotations' ? places.join(' or ') : places[0]
 }
 
 const exposeFields: Readonly<Record<string, readonly string[]>> = {
@@ -42,13 +45,17 @@ const exposeFields: Readonly<Record<string, readonly string[]>> = {
   HTTPRoute: ['httpRoute'],
 }
 
-/** Returns the place, such as `spec.groups[1].pod.tolerations`; undefined when the refusal is about none of `pod` and `expose`. */
+/**
+ * Returns the path of the refused field, such as `spec.groups[1].pod.tolerations`. Returns undefined if the refusal is
+ * about neither `pod` nor `expose`.
+ */
 export function refusedPlace(spec: Spec, group: string, kind: string, message: string): string | undefined {
   const index = spec.groups.findIndex(({ name }) => name === group)
-  if (index < 0) return undefined
+  const found = spec.groups[index]
+  if (!found) return undefined
   const path = ['spec', 'groups', index]
   const layers: Layer[] = [
-    [[...path, 'pod'], spec.groups[index]!.pod],
+    [[...path, 'pod'], found.pod],
     [['spec', 'defaults', 'pod'], spec.defaults.pod],
   ]
   if (kind === 'StatefulSet') return podPlace(message, layers, 'nodes.pod')

@@ -6,7 +6,7 @@ import { API_VERSION } from '../api/parsing/metadata.ts'
 import { checkPlain, type Kind } from '../api/parsing/parse.ts'
 import type { KubeObject } from './runtime/resource.ts'
 
-/** Problems listed of one object. */
+/** At most this many problems of one object are listed. */
 const MAX_PROBLEMS = 8
 
 /** An object whose spec has not been checked. */
@@ -36,7 +36,7 @@ export function checkStoredObject<Stored extends StoredObject<unknown>, Spec>(
     : { valid: { ...stored, spec: checked.value.spec } }
 }
 
-/** One line for each problem: where it is, what is wrong and the fix. */
+/** Returns one line for each problem, which says where it is, what is wrong, and how to fix it. */
 export function problemLines(
   faults: readonly { readonly path: readonly (string | number)[]; readonly message: string; readonly fix: string }[],
 ): string[] {
@@ -45,7 +45,10 @@ export function problemLines(
   return rest > 0 ? [...lines.slice(0, MAX_PROBLEMS), `and ${rest} more`] : lines
 }
 
-/** The object with the readable fields of its status: an unknown or invalid field does not affect the others. */
+/**
+ * Returns the object with only the readable fields of its status. An unknown or invalid field does not affect the
+ * others.
+ */
 export function withReadableStatus<T extends { readonly status?: unknown }>(object: T, schema: z.ZodObject): T {
   const { status, ...rest } = object
   if (typeof status !== 'object' || status === null) return rest as T

@@ -1,12 +1,13 @@
 # Values of the chart. A file with one Testnet, such as examples/quickstart.yaml, is also a file of values.
 
 metadata:
-  # -- Name of the Testnet. The release's name when empty.
+  # -- The name of the Testnet. If it is empty, the release's name is used.
   name: ''
   labels: {}
   annotations: {}
 
-# -- The spec of the Testnet, with any of its fields (docs/reference/fields.md). The cluster checks it. Your groups replace these.
+# -- The spec of the Testnet, which may have any of its fields (docs/reference/fields.md). The cluster checks it. If you
+# set `groups`, they replace the groups below.
 spec:
   groups:
     - name: boot
@@ -15,8 +16,8 @@ spec:
       role: miner
       count: 4
 
-# -- The spec of the ChaosExperiment that the gate and `helm test` run. The chart sets `testnet` and `testnetVersion`, and
-# `whenBusy` is `queue` unless you set it. Your faults replace these.
+# -- The spec of the ChaosExperiment that `gate` and `helm test` run. The chart sets `testnet` and `testnetVersion`.
+# `whenBusy` is `queue` unless you set it. If you set `faults`, they replace the fault below.
 experiment:
   faults:
     - name: halves
@@ -28,10 +29,11 @@ gate: false
 
 # The pod of `helm test`, which starts the experiment and waits for its result.
 test:
-  # -- Also creates a service account that may start this one experiment.
+  # -- Adds the test to the chart, with a service account that may start only this experiment.
   enabled: true
-  # -- The operator's image, or any other with Node 22 or newer at /usr/local/bin/node. `trellis-operator` of the chart's
-  # appVersion when empty, which `trellis install` loads into the cluster unless it pushes to a registry.
+  # -- The operator's image, or any other image with Node 22 or newer at /usr/local/bin/node. If it is empty, the chart
+  # uses `trellis-operator` with its appVersion as the tag. `trellis install` loads that image into the cluster, unless
+  # it pushes to a registry.
   image: ''
   imagePullSecrets: []
   podLabels: {}

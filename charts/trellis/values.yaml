@@ -1,49 +1,50 @@
-# Values of the chart. values.schema.json refuses all others.
+# The values of the chart. values.schema.json refuses any value that is not listed here.
 
 # -- Replaces the chart's name in the names of objects.
 nameOverride: ''
-# -- Replaces the prefix of the names of all objects. By default this is the release's name, with the chart's unless it contains that.
+# -- Replaces the prefix of the names of all objects. By default the prefix is the release's name, followed by the
+# chart's name unless the release's name already contains it.
 fullnameOverride: ''
-# -- Values of a parent chart; ignored.
+# -- Helm passes these values down from a parent chart. This chart ignores them.
 global: {}
 
 # The operator's image.
 image:
   repository: trellis-operator
-  # -- The chart's appVersion when empty.
+  # -- If the tag is empty, the chart's appVersion is used.
   tag: ''
-  # -- `sha256:...`; takes precedence over the tag.
+  # -- A digest such as `sha256:...`. It takes precedence over the tag.
   digest: ''
   pullPolicy: IfNotPresent
-# -- Secrets in the release's namespace: `[{ name: registry }]`.
+# -- Pull secrets in the release's namespace, such as `[{ name: registry }]`.
 imagePullSecrets: []
-# -- The architecture of Trellis' images, such as `amd64`. All pods then select such machines; `trellis install` sets it. Leave it
-# empty for images that have every architecture of the cluster.
+# -- The architecture of Trellis' images, such as `amd64`. All pods then run only on machines of that architecture.
+# `trellis install` sets it. Leave it empty if the images exist for every architecture in the cluster.
 architecture: ''
 
-# -- Number of operator pods. One leads, the others are standbys. With more than one there is a PodDisruptionBudget, and they are spread
-# over machines.
+# -- The number of operator pods. One is the leader, and the others are standbys. With more than one, the chart adds a
+# PodDisruptionBudget and spreads the pods over machines.
 replicas: 1
 
 watch:
-  # -- Namespaces whose Testnets are served; all when empty. With names, the operator has no permissions in other namespaces, and detects a
-  # lost machine only when Kubernetes does.
+  # -- The namespaces whose Testnets the operator serves. An empty list means all namespaces. If you name some, the
+  # operator has no permissions in the others, and detects a lost machine only when Kubernetes does.
   namespaces: []
 
-# -- Testnets reconciled at the same time.
+# -- How many Testnets the operator reconciles at the same time.
 concurrency: 4
-# -- error, warn, info or debug
+# -- The operator's log level: error, warn, info or debug.
 logLevel: info
 
-# Defaults for nodes whose Testnet does not set these.
+# Defaults for the nodes of all testnets. They apply unless a Testnet sets its own values.
 nodes:
   image:
     repository: trellis-node
-    # -- The chart's appVersion when empty.
+    # -- If the tag is empty, the chart's appVersion is used.
     tag: ''
     digest: ''
     pullPolicy: IfNotPresent
-  # -- Secrets in the namespaces of the Testnets: `[{ name: registry }]`.
+  # -- Pull secrets in the namespaces of the Testnets, such as `[{ name: registry }]`.
   imagePullSecrets: []
   resources:
     requests:
@@ -51,20 +52,25 @@ nodes:
       memory: 192Mi
     limits:
       memory: 512Mi
-  # -- `labels`, `annotations`, `nodeSelector`, `tolerations`, `affinity`, `topologySpreadConstraints`, `priorityClassName` and
-  # `serviceAccountName` of the nodes' pods (docs/guides/kubernetes/platform.md), and the fields of docs/guides/kubernetes/own-image.md.
-  # Changing it restarts the nodes of every testnet, one after the other.
+  # -- Settings for the pods of nodes: `labels`, `annotations`, `nodeSelector`, `tolerations`, `affinity`,
+  # `topologySpreadConstraints`, `priorityClassName` and `serviceAccountName` (docs/guides/kubernetes/platform.md), and
+  # the fields of docs/guides/kubernetes/own-image.md. A change restarts the nodes of every testnet, one after the
+  # other.
   pod: {}
-  # -- Pods that may scrape the metrics of nodes, by the labels of their namespace and their own; none when empty. For example
+  # -- Selects the pods that may scrape the metrics of nodes, by the labels of their namespace and their own labels. If
+  # it is empty, none may.
+  # For example:
   # `{ namespace: { kubernetes.io/metadata.name: monitoring }, pod: { app.kubernetes.io/name: prometheus } }`.
   scraper: {}
 
-# What a Testnet may ask for (docs/guides/kubernetes/platform.md). Each list has the allowed values: `'*'` allows all, and a `*` within an entry stands for
-# any characters but `/`. The operator refuses a Testnet with another value. `nodes.pod` and `runner.pod` are not limited.
+# Limits on what a Testnet may ask for (docs/guides/kubernetes/platform.md). Each list has the allowed values, and the
+# operator refuses a Testnet that has any other. The entry `'*'` allows everything. A `*` within an entry stands for any
+# characters except `/`. The limits do not apply to `nodes.pod` and `runner.pod`.
 limits:
-  # -- Keys of the labels of pods. Allow none by which a Service or a network policy selects.
+  # -- Keys of the labels of pods. Do not allow a label by which a Service or a network policy selects pods.
   podLabels: [user.trellis.dev/*]
-  # -- Keys of the annotations of pods. Webhooks add containers, volumes and credentials by annotations.
+  # -- Keys of the annotations of pods. Take care, because annotations can make webhooks add containers, volumes and
+  # credentials.
   podAnnotations: [user.trellis.dev/*]
   # -- Names of PriorityClasses.
   priorityClasses: []
@@ -74,15 +80,16 @@ limits:
   serviceAccounts: []
   # -- Names of the Secrets that pods may use: as pull secrets, variables or volumes. Any user who can write a Testnet can read them.
   secrets: [trellis-user-*]
-  # -- The same for ConfigMaps.
+  # -- Names of the ConfigMaps that pods may use. Any user who can write a Testnet can read them.
   configMaps: [trellis-user-*]
-  # -- The same for PersistentVolumeClaims, and for what an ephemeral volume copies.
+  # -- Names of the PersistentVolumeClaims that pods may use, and of the sources that an ephemeral volume may copy. Any
+  # user who can write a Testnet can read them.
   volumeClaims: [trellis-user-*]
   # -- Destinations of `pod.egress`: `namespace` for the pods of the testnet's namespace, `cluster` for those of others, and ranges of addresses.
   egress: [namespace]
   # -- Types of the Services of `expose`: ClusterIP, NodePort, LoadBalancer.
   serviceTypes: [ClusterIP]
-  # -- Ranges within which the callers of a NodePort or a LoadBalancer must be.
+  # -- The address ranges from which a NodePort or a LoadBalancer may accept callers.
   sourceRanges: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 'fc00::/7']
   # -- Keys of the annotations of Services, Ingresses and HTTPRoutes.
   exposeAnnotations: [user.trellis.dev/*]
@@ -95,7 +102,8 @@ limits:
 
 # The runner of a ChaosExperiment: a Job in the namespace of the testnet, with the operator's image and `nodes.imagePullSecrets`.
 runner:
-  # -- As `nodes.pod`, without the fields for images. With `serviceAccountName`, which must exist in each namespace, that account gets the rights of a runner; otherwise
+  # -- Settings for the runner's pod. It has the fields of `nodes.pod`, except those for images. If you set
+  # `serviceAccountName`, that account must exist in each namespace, and gets the permissions of a runner. Otherwise
   # each run has an account of its own.
   pod: {}
   resources:
@@ -107,23 +115,25 @@ runner:
 
 # The store of the records, reports and logs of runs (docs/guides/kubernetes/results.md). It has the operator's image and placement.
 results:
-  # -- A result is deleted so many days after it has ended.
+  # -- The store deletes a result this many days after its run has ended.
   retentionDays: 30
-  # -- Size of the volume. Results take at most nine tenths of it, also in a bucket; beyond that old ones are deleted, failures last.
+  # -- The size of the volume. Results may take nine tenths of this size, and the same limit applies in a bucket. Beyond
+  # it the store deletes old results, and those of failed runs last.
   size: 10Gi
   volume:
-    # -- `auto` makes a PersistentVolumeClaim unless Helm sees that the cluster has no default storage class. `helm template` and Argo CD cannot
-    # see that, so set `false` there for such a cluster. Without a volume or a bucket, results are lost with the store's pod.
+    # -- `auto` creates a PersistentVolumeClaim, unless Helm sees that the cluster has no default storage class. `helm
+    # template` and Argo CD cannot see that, so if you use them with such a cluster, set `false`. Without a volume or a
+    # bucket, results are lost together with the store's pod.
     enabled: auto
-    # -- The cluster's default when empty.
+    # -- The storage class. If it is empty, the cluster's default is used.
     className: ''
-    # -- A claim of yours, in the release's namespace.
+    # -- The name of your own PersistentVolumeClaim in the release's namespace, which the store then uses.
     existingClaim: ''
   # An S3-compatible bucket instead of a volume.
   bucket:
     # -- `https://NAME.s3.REGION.amazonaws.com` or `https://HOST/NAME`. The bucket must exist.
     url: ''
-    # -- What the keys begin with; it ends in a slash. No two releases may share it.
+    # -- The prefix of all keys in the bucket. It must end in a slash, and no two releases may share it.
     prefix: trellis/
     region: us-east-1
     # -- A Secret in the release's namespace, with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`.
@@ -137,8 +147,9 @@ results:
 
 # The net agents, one on each machine, which inject faults into the kernel (docs/guides/kubernetes/real-packets.md).
 agent:
-  # -- Installs them. Clients then connect directly, also over UDP, and faults act on real packets. An agent runs as root with the
-  # machine's processes and the capabilities SYS_ADMIN, SYS_PTRACE, NET_ADMIN and KILL. The pods of testnets need no privileges.
+  # -- Installs the net agents. Clients then connect directly, including over UDP, and faults act on real packets. An
+  # agent runs as root in the machine's PID namespace, with the capabilities SYS_ADMIN, SYS_PTRACE, NET_ADMIN and KILL.
+  # The pods of testnets need no privileges.
   enabled: false
   # -- An existing namespace that admits privileged pods. When empty, the chart creates `<fullname>-agents`. `imagePullSecrets` must
   # exist there too.
@@ -151,7 +162,7 @@ agent:
     - operator: Exists
   image:
     repository: trellis-agent
-    # -- The chart's appVersion when empty.
+    # -- If the tag is empty, the chart's appVersion is used.
     tag: ''
     digest: ''
     pullPolicy: IfNotPresent
@@ -169,20 +180,22 @@ crds:
   keep: true
 
 rbac:
-  # -- Creates the operator's roles. Otherwise you have to give it these permissions yourself.
+  # -- Creates the operator's roles. If you turn this off, you have to give the operator these permissions yourself.
   create: true
   # -- Adds Testnets and ChaosExperiments to the cluster's roles view, edit and admin. Enable it for one release in each cluster.
   userRoles: true
   # -- Lets experiments run commands and other images, if their authors may run pods. It needs `create`, and adds an admission policy
   # and roles to the whole cluster.
   commands: true
-  # -- Keeps the operator and the runners away from the Secrets, pods and other objects of other applications, by an admission policy
-  # for the whole cluster. It needs `create`, and can be turned off only together with `watch.namespaces`.
+  # -- Adds an admission policy for the whole cluster, which keeps the operator and the runners away from the Secrets,
+  # pods and other objects of other applications. It needs `create`. You can turn it off only if you set
+  # `watch.namespaces`.
   confine: true
 
 serviceAccount:
   create: true
-  # -- The operator's full name when empty, or `default` when none is created.
+  # -- The name of the operator's service account. If it is empty, the account is named like the operator, or is
+  # `default` if `create` is false.
   name: ''
   annotations: {}
 
@@ -194,31 +207,32 @@ readApi:
 service:
   annotations: {}
 
-# -- Opens only the operator's ports for metrics and the read API.
+# -- Adds a NetworkPolicy that admits traffic to the operator only on its ports for metrics and the read API.
 networkPolicy:
   enabled: true
 
-# Needs the Prometheus operator's definitions.
+# This needs the custom resource definitions of the Prometheus operator.
 podMonitor:
-  # -- Lets Prometheus scrape the operator, the net agents, the nodes of testnets, and the runners of experiments. For nodes
-  # `nodes.scraper` must admit Prometheus too.
+  # -- Lets Prometheus scrape the operator, the net agents, the nodes of testnets, and the runners of experiments. To
+  # scrape nodes, you must also admit Prometheus with `nodes.scraper`.
   enabled: false
   interval: 15s
   # -- Labels by which your Prometheus selects PodMonitors.
   labels: {}
 
-# -- For Prometheus without its operator: sets the annotations `prometheus.io/scrape`, `port` and `path` on the pods of the operator, nodes
-# and runners. Net agents are not scraped. Has no effect with `podMonitor.enabled`. Changing
-# it restarts the nodes of every testnet, one after the other.
+# -- Sets the annotations `prometheus.io/scrape`, `port` and `path` on the pods of the operator, the nodes and the
+# runners, for a Prometheus that runs without its operator. Net agents are not scraped. This has no effect if
+# `podMonitor.enabled` is set. A change restarts the nodes of every testnet, one after the other.
 scrapeAnnotations: false
 
-# Needs the Prometheus operator's definitions.
+# This needs the custom resource definitions of the Prometheus operator.
 prometheusRule:
   # -- Creates alerts about testnets, faults and the operator (docs/alerts).
   enabled: false
   # -- Labels by which your Prometheus selects PrometheusRules.
   labels: {}
-  # -- URL at which you serve the pages of docs/alerts, as `https://...`. When empty, annotations have their paths in the repository.
+  # -- The URL at which you serve the pages of docs/alerts, such as `https://...`. If it is empty, each alert names the
+  # path of its page in the repository.
   runbooks: ''
 
 # Grafana dashboards in ConfigMaps, for the sidecar of Grafana's chart (docs/guides/grafana.md).
@@ -229,7 +243,7 @@ dashboards:
     grafana_dashboard: '1'
   # -- Annotations for the sidecar, as `{ grafana_folder: Trellis }`.
   annotations: {}
-  # -- Namespace that the sidecar reads; the release's namespace when empty.
+  # -- The namespace that Grafana's sidecar reads. If it is empty, the release's namespace is used.
   namespace: ''
 
 resources:
@@ -251,5 +265,5 @@ topologySpreadConstraints: []
 priorityClassName: ''
 
 test:
-  # -- Seconds until the testnet of `helm test` must be Ready.
+  # -- The testnet of `helm test` must become Ready within this many seconds.
   timeoutSeconds: 110

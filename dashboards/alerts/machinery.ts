@@ -1,12 +1,15 @@
 // Alerts about faults that outlast their experiment, and about the operator.
 import { type AlertGroup, byTestnet, series, THE_TESTNET, unlessExperiment } from './alert.ts'
 
-/** Share of reconciliations. Single failures are normal, as they are retried. */
+/** The alert fires when this share of the reconciliations fails. Single failures are normal, and are retried. */
 const FAILED_SHARE = 0.25
-/** A healthy watch is silent for a minute at most, as it is then restarted. */
+/** A watch that is silent for this long is stale, because a healthy one is restarted within a minute. */
 const STALE_SECONDS = 150
 
-/** Other operators in a cluster use controller-runtime's metric names too; only ours also serves this metric. */
+/**
+ * Limits an expression to Trellis' operator. Other operators use controller-runtime's metric names too, but only ours
+ * also serves this metric.
+ */
 const ours = (expression: string): string =>
   `${expression} and on (job, instance) ${series('trellis_operator_cached_objects')}`
 const rate = (name: 'controller_runtime_reconcile_errors_total' | 'controller_runtime_reconcile_total'): string =>

@@ -7,10 +7,10 @@ import { testnetAlerts } from './testnet.ts'
 const alertGroups: readonly AlertGroup[] = [testnetAlerts, faultAlerts, operatorAlerts]
 export const alerts = alertGroups.flatMap(group => group.alerts)
 
-/** The page of an alert. The chart's value `prometheusRule.runbooks` sets its base URL. */
+/** Returns the path of an alert's runbook. The chart's value `prometheusRule.runbooks` sets the base URL. */
 export const runbook = (alert: string): string => `docs/alerts/${alert}.md`
 
-/** The text of trellis.rules.yaml. */
+/** Returns the text of trellis.rules.yaml. */
 export function ruleFile(): string {
   const groups = alertGroups.map(group => ({
     name: group.name,

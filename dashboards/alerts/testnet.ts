@@ -12,15 +12,19 @@ import {
 } from './alert.ts'
 
 /**
- * Block intervals without a block. The time between blocks is exponentially distributed: one wait in e^15 (about three
- * million) is longer by chance, which is one per month at a block per second.
+ * A chain counts as stalled after this many block intervals without a block. The time between blocks is exponentially
+ * distributed, so one wait in e^15 (about three million) is longer by chance. That is once a month at a block per
+ * second.
  */
 export const STALLED_INTERVALS = 15
-/** Checkpoints from the head to the last finalized one: twice the limit of the condition Finalizing. */
+/** Finality counts as stalled this many checkpoints behind the head, which is twice the limit of `Finalizing`. */
 const STALLED_CHECKPOINTS = 6
 /** Without a partition, reorgs are one or two blocks deep. */
 export const DEEP_REORG_BLOCKS = 5
-/** Share of the block interval, and its lower limit, as the estimate includes the delivery time of blocks. */
+/**
+ * A clock may be off by this share of the block interval, or by the floor below if that is more. The floor is needed
+ * because the estimate includes the delivery time of blocks.
+ */
 const DRIFT_SHARE = 0.5
 const DRIFT_FLOOR_SECONDS = 0.5
 
@@ -66,7 +70,7 @@ export const testnetAlerts: AlertGroup = {
     {
       name: 'DeepReorg',
       severity: 'warning',
-      // 0.5 instead of 0, as the difference of the two extrapolated increases is not exact.
+      // The threshold is 0.5 instead of 0, because the difference of two extrapolated increases is not exact.
       expression: `${byTestnet('sum', `increase(${histogramPart(REORG_DEPTH, 'count')}[10m]) - ignoring (le) increase(${histogramPart(REORG_DEPTH, { bound: DEEP_REORG_BLOCKS })}[10m])`)} > 0.5\n${unlessExperimentWithin('10m')}`,
       summary: `${THE_TESTNET} reverted more than ${DEEP_REORG_BLOCKS} blocks at once`,
       description: `Reorgs deeper than ${DEEP_REORG_BLOCKS} blocks in testnet {{ $labels.namespace }}/{{ $labels.testnet }} within 10 minutes, without an experiment: {{ $value | printf "%.0f" }}.`,
@@ -86,7 +90,7 @@ export const testnetAlerts: AlertGroup = {
       expression: `abs(${series('trellis_node_clock_offset_seconds')})\n  > on (${ofNode}) group_left () clamp_min(${DRIFT_SHARE} * ${interval}, ${DRIFT_FLOOR_SECONDS})\n${unlessExperiment}`,
       for: '1m',
       summary: `${THE_NODE} has a wrong clock`,
-      description: `The clock of ${THE_NODE[0]!.toLowerCase()}${THE_NODE.slice(1)} is {{ $value | humanizeDuration }} off from those of its peers, more than half of the block interval.`,
+      description: `The clock of ${THE_NODE.charAt(0).toLowerCase()}${THE_NODE.slice(1)} is {{ $value | humanizeDuration }} off from those of its peers, more than half of the block interval.`,
     },
   ],
 }

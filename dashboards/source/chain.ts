@@ -1,3 +1,4 @@
+// The dashboard of the chain: heads, reorgs, imports, sync and the pool of each node.
 import { exactly } from './meaning.ts'
 import { headAges } from './overview.ts'
 import { type DashboardSource, heat, lines, states } from './panel.ts'

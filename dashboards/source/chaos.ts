@@ -1,3 +1,4 @@
+// The dashboard of experiments: their faults, the effects, and how the testnet healed.
 import { waitStages } from '../../api/results/traffic.ts'
 import { atLeast, exactly } from './meaning.ts'
 import { activeFaults, partitionMap } from './overview.ts'
@@ -17,6 +18,7 @@ import {
 } from './series.ts'
 
 const alive = seen.gauge('trellis_testnet_nodes', { state: 'desired' })
+// Each of these says when a panel has data, and which text it shows otherwise (`Shows` in panel.ts).
 const healed = { faults: 'No experiment has healed yet' }
 const underWay = { faults: 'No experiment is running' }
 const inRange = { faults: 'No experiment ran in this time range' }
@@ -49,7 +51,7 @@ export const chaos: DashboardSource = {
           description: 'By verdict, since the operator or the supervisor of this testnet started.',
           unit: 'count',
           width: 10,
-          // The raw counter: an increase would miss the first experiment of each verdict.
+          // This shows the raw counter, because an increase would miss the first experiment of each verdict.
           of: { '{{verdict}}': orNone('verdict', sum('verdict', seen.counter('trellis_experiments_total')), alive) },
         }),
         number({

@@ -1,3 +1,4 @@
+// The dashboard for the clients of other projects: what Trellis observes of them, and the metrics that they serve.
 import { type clientMetrics, clientRows } from '../../clients/families/dashboards.ts'
 import { byNode } from './by-node.ts'
 import { exactly } from './meaning.ts'

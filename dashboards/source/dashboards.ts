@@ -13,7 +13,10 @@ export const dashboards: readonly DashboardSource[] = [testnet, gossip, chain, n
 
 const folders = ['dashboards/grafana', 'charts/trellis/files/dashboards'] as const
 
-/** The generated files: one copy for Grafana's provisioning, and one for the chart, which cannot read files outside of it. */
+/**
+ * Returns the text of each generated file by its path. There is one copy for Grafana's provisioning, and one for the
+ * chart, which cannot read files outside its own folder.
+ */
 export function dashboardFiles(): Record<string, string> {
   const files: Record<string, string> = {}
   for (const source of dashboards) {

@@ -1,3 +1,4 @@
+// The dashboard of gossip: how blocks, transactions and votes spread between the built-in nodes.
 import { type DashboardSource, heat, lines } from './panel.ts'
 import { avg, histogramQuantile, max, min, node, perPoint, perSecond, ratesOrNone, sum } from './series.ts'
 

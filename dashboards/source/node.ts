@@ -1,3 +1,4 @@
+// The dashboard of nodes as processes: their connections, their resources, and the faults on their links.
 import { exactly } from './meaning.ts'
 import { type DashboardSource, heat, lines, states, table } from './panel.ts'
 import { max, node, nodeProcess, perPoint, perSecond, ratesOrNone, sum } from './series.ts'

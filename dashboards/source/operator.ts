@@ -1,8 +1,9 @@
+// The dashboard of the operator: leader election, reconciliations, and requests to the API server.
 import { exactly } from './meaning.ts'
 import { type DashboardSource, lines, onlyIf, states } from './panel.ts'
 import { histogramQuantile, max, operator, operatorProcess, perSecond, ratesOrNone, sum } from './series.ts'
 
-/** Applies to every panel, as there is no operator outside a cluster. */
+/** Every panel shows this text when it has no data, because there is no operator outside a cluster. */
 const byOperator = { cluster: 'No data: the operator exists only in a cluster' }
 const alive = operator.gauge('leader_election_master_status')
 const rates = ratesOrNone(alive)

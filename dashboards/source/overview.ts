@@ -1,4 +1,5 @@
-// The panels that several dashboards share. They work for every client, because they rely on the view from outside.
+// The panels that several dashboards share. They work for every client, because they use only what Trellis observes
+// from outside.
 import { STALLED_INTERVALS } from '../alerts/testnet.ts'
 import { atLeast, exactly } from './meaning.ts'
 import { type Color, type Meaning, number, states } from './panel.ts'
@@ -8,7 +9,7 @@ export const headHeight = max('', seen.gauge('trellis_testnet_head_height', { bo
 export const heightSpread = `${headHeight} - ${min('', seen.gauge('trellis_testnet_head_height', { bound: 'min' }))}`
 export const finalizedHeight = min('', seen.gauge('trellis_testnet_finalized_height'))
 
-/** Leaves out nodes at the genesis block, whose timestamp can be years old. */
+/** Returns the age of each node's head. It leaves out nodes at the genesis block, whose timestamp can be years old. */
 export const headAges = (of: typeof everyNode): string =>
   `${of.gauge('trellis_node_head_age_seconds')} and ${of.gauge('trellis_node_head_height')} > 0`
 
@@ -18,7 +19,10 @@ const chains = max('', seen.gauge('trellis_testnet_head_groups'))
 const faults = sum('', seen.gauge('trellis_experiment_faults_active'))
 const youngestHead = min('', headAges(everyNode))
 
-/** The first case that applies. A chain that halts in a partition stays one chain, so that alone is not yet green. */
+/**
+ * Yields the number from `agreementMeanings` of the first case that applies. A chain that halts in a partition is still
+ * one chain, so being one chain is not enough for green.
+ */
 const agreement = [
   `(${chains} == 0)`,
   `(${chains} > 1) + 2`,
@@ -38,7 +42,7 @@ const agreementMeanings: readonly Meaning[] = [
 const agreementText =
   'Whether all nodes follow one chain. A split is a partition or a short fork. Green needs a testnet that is Ready and has no active fault.'
 
-/** One for each first digit of a branch's name. A branch is neither good nor bad, so none is green or red. */
+/** A branch gets its colour by the first digit of its name. It is neither good nor bad, so none is green or red. */
 const branchColors = [
   '#ff9830',
   '#b877d9',

@@ -1,6 +1,6 @@
 // The parts of a dashboard, independent of Grafana's JSON.
 
-/** When a panel has data: on every healthy testnet, or only in the given case. Otherwise the panel shows the text. */
+/** Says when a panel has data: on every healthy testnet, or only in one case. Outside that case it shows the text. */
 export type Shows =
   | 'healthy'
   /** The panel has data only during or after a fault. */
@@ -12,23 +12,26 @@ export type Shows =
   /** The panel has data only with certain clients of other projects. */
   | { readonly client: string }
 
-/** `count` is a whole number, `short` any other plain number, and `/s` follows what is counted. The others are Grafana's. */
+/**
+ * `count` is a whole number, and `short` any other plain number. A rate is written as `blocks/s`. The other units are
+ * Grafana's.
+ */
 export type PanelUnit = 'count' | 'short' | 'blocks' | `${string}/s` | 's' | 'bytes' | 'Bps' | 'percentunit' | 'hex'
 
 /** The text and colour of a range of values. Bounds are included; null means no bound. */
 export interface Meaning {
   readonly from: number | null
   readonly to: number | null
-  /** Without it the value itself is shown. */
+  /** Without a text, the panel shows the value itself. */
   readonly text?: string
   readonly color: Color
 }
-/** Green is only for a testnet that is well as a whole. What is merely normal is blue. */
+/** Green is only for a testnet that is healthy as a whole. A value that is merely normal is blue. */
 export type Color = 'green' | 'yellow' | 'orange' | 'red' | 'blue' | 'purple' | 'gray' | `#${string}`
 
 interface PanelQuery {
   readonly expression: string
-  /** Name of the line; `{{label}}` is replaced by the label's value. */
+  /** The name of the line. Grafana replaces `{{label}}` with the value of that label. */
   readonly legend: string
 }
 
@@ -40,27 +43,27 @@ export interface PanelSource {
   readonly unit: PanelUnit
   readonly targets: readonly PanelQuery[]
   readonly shows: Shows
-  /** Shown instead of "No data" where a healthy testnet can have none. */
+  /** The panel shows this text instead of "No data". Set it where a healthy testnet can have no data. */
   readonly withoutData?: string
-  /** The width in columns, of 24. The panels of a line grow until they fill it. */
+  /** The width in columns, of which the page has 24. The panels of a line grow until they fill it. */
   readonly width: number
-  /** Texts and colours instead of numbers: for all series of `states`, and for the last target of a `number`. */
+  /** These texts and colours replace the numbers of all series in `states`, and of the last target in a `number`. */
   readonly meanings?: readonly Meaning[]
   /** Draws lines on top of each other, so that the outline is their sum. */
   readonly stacked?: boolean
-  /** Values may be below 0. */
+  /** Whether values may be below 0. */
   readonly signed?: boolean
 }
 
 interface RowSource {
   readonly title: string
-  /** Set for rows that most testnets have no data for. */
+  /** Whether the row starts collapsed. Set it for rows for which most testnets have no data. */
   readonly collapsed?: boolean
   readonly panels: readonly PanelSource[]
 }
 
 export interface DashboardSource {
-  /** Must not change: links, bookmarks and provisioning depend on it. */
+  /** The uid must not change, because links, bookmarks and provisioning depend on it. */
   readonly uid: string
   readonly title: string
   readonly description: string
@@ -71,7 +74,7 @@ export interface DashboardSource {
 type PanelOptions = Omit<PanelSource, 'kind' | 'shows' | 'width' | 'targets'> & {
   readonly shows?: Shows
   readonly width?: number
-  /** Expression by legend. */
+  /** Maps each legend to its PromQL expression. */
   readonly of: Readonly<Record<string, string>>
 }
 
@@ -85,15 +88,15 @@ const panel =
     targets: Object.entries(of).map(([legend, expression]) => ({ legend, expression })),
   })
 
-/** Values over time. */
+/** Makes a graph of values over time. */
 export const lines = panel('lines', 8)
-/** The latest values, large. */
+/** Makes a panel that shows the latest values in large type. */
 export const number = panel('number', 4)
-/** A band for each series, with the colour and text of its values. */
+/** Makes a timeline with a band for each series, in the colours and texts of its values. */
 export const states = panel('states', 24)
-/** A histogram over time, from an expression that returns its buckets by `le`. */
+/** Makes a heat map of a histogram over time, from an expression that returns its buckets by `le`. */
 export const heat = panel('heat', 8)
-/** The labels of series as rows. */
+/** Makes a table with a row for the labels of each series. */
 export const table = panel('table', 24)
 
 /** Returns the panels of a row that has data only in the given case. */

@@ -44,7 +44,7 @@ const letter = (at: number): string => String.fromCharCode('A'.charCodeAt(0) + a
 export function renderPanel(source: PanelSource, id: number, place: GridPos): Builder<Panel> {
   const { kind, shows, unit } = source
   const builder = builders[kind](source)
-  // Replaces "No data", which suggests a problem with the scrape.
+  // This text replaces "No data", which would suggest a problem with the scrape.
   const withoutData = shows === 'healthy' ? source.withoutData : Object.values(shows)[0]
   if (withoutData) builder.noValue(withoutData)
   if (['count', 'blocks', 'hex'].includes(unit)) builder.decimals(0)
@@ -53,14 +53,15 @@ export function renderPanel(source: PanelSource, id: number, place: GridPos): Bu
   return builder
 }
 
-/** Returns the height in rows of the grid. That of a timeline depends on how many bands it can have. */
+/** Returns the height in rows of the grid. The height of a timeline depends on how many bands it can have. */
 export function panelHeight({ kind, targets }: PanelSource): number {
   if (kind !== 'states') return kind === 'number' ? 4 : 8
   const legend = targets[0]?.legend ?? ''
-  return legend === '{{node}}' ? 8 : legend === '{{condition}}' ? 6 : 4
+  if (legend === '{{node}}') return 8
+  return legend === '{{condition}}' ? 6 : 4
 }
 
-/** Counts are not `short`, which would round a height of 1,234 to "1 K". */
+/** Returns Grafana's name of a unit. Counts do not use `short`, which would round a height of 1,234 to "1 K". */
 const grafanaUnit = (unit: PanelUnit): string =>
   unit === 'count' ? 'locale' : unit === 'blocks' || unit.endsWith('/s') ? `suffix:${unit}` : unit
 
@@ -77,11 +78,17 @@ function queries(source: PanelSource, shape: (query: DataqueryBuilder) => Dataqu
   )
 }
 
+/** Returns the lowest value at which the axis of a graph may end. */
+function softMaxOf(unit: PanelUnit): number {
+  if (unit === 's' || unit === 'percentunit') return 0.01
+  return unit.startsWith('B') ? 10 : 1
+}
+
 function ofLines(source: PanelSource): timeseries.PanelBuilder {
   const builder = new timeseries.PanelBuilder()
     .targets(queries(source, query => query.range()))
     // Grafana would scale a graph of zeros to 100, which is 1.67 minutes or 10,000 %.
-    .axisSoftMax(source.unit === 's' || source.unit === 'percentunit' ? 0.01 : source.unit.startsWith('B') ? 10 : 1)
+    .axisSoftMax(softMaxOf(source.unit))
     .lineWidth(1)
     .fillOpacity(source.stacked ? 25 : 0)
     .showPoints(VisibilityMode.Never)
@@ -109,7 +116,10 @@ function ofNumber(source: PanelSource): stat.PanelBuilder {
     .overrideByQuery(letter(targets.length - 1), [{ id: 'mappings', value: mappings(meanings) }])
 }
 
-/** With colours from thresholds, Grafana would show their bounds instead of the mapped texts (its issues 41075 and 71804). */
+/**
+ * Renders a timeline. It maps values to colours, because with colours from thresholds Grafana would show their bounds
+ * instead of the texts (Grafana's issues 41075 and 71804).
+ */
 function ofStates(source: PanelSource): statetimeline.PanelBuilder {
   return new statetimeline.PanelBuilder()
     .targets(queries(source, query => query.range()))

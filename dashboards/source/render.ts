@@ -22,14 +22,15 @@ import { seen, sum } from './series.ts'
 const TAG = 'trellis'
 const COLUMNS = 24
 
-/** The SDK always hides links and annotations in a menu of Grafana 12; this shows them. */
-function inSight(dashboard: Dashboard): Dashboard {
+/** Shows the links and annotations on the page. The SDK would always hide them in a menu of Grafana 12. */
+function withVisibleControls(dashboard: Dashboard): Dashboard {
   for (const shown of [...(dashboard.links ?? []), ...(dashboard.annotations.list ?? [])]) delete shown.placement
   return dashboard
 }
 
 type Variable = DashboardSource['variables'][number]
 
+/** Returns the dashboard as Grafana's JSON model. */
 export function renderDashboard(source: DashboardSource): Dashboard {
   const builder = new DashboardBuilder(source.title)
     .uid(source.uid)
@@ -52,7 +53,7 @@ export function renderDashboard(source: DashboardSource): Dashboard {
   for (const name of source.variables) builder.withVariable(variable(name))
   if (source.variables.includes('testnet')) builder.annotation(faults())
   place(source, builder)
-  return inSight(builder.build())
+  return withVisibleControls(builder.build())
 }
 
 const sources: Record<Variable, { metric: string; label: string; several: boolean }> = {
@@ -129,7 +130,7 @@ function place({ rows }: DashboardSource, builder: DashboardBuilder): void {
 
 const widthOf = (panels: readonly PanelSource[]): number => panels.reduce((total, { width }) => total + width, 0)
 
-/** Breaks panels into lines of as many as fit. */
+/** Breaks the panels into lines, each with as many panels as fit. */
 function linesOf(panels: readonly PanelSource[]): PanelSource[][] {
   const lines: PanelSource[][] = []
   for (const panel of panels) {

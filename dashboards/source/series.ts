@@ -19,14 +19,14 @@ type NameOfType<M extends MetricDefinitions, T extends MetricDefinition['type']>
 
 /** Selectors for the metrics of catalogue `M`. */
 interface Selectors<M extends MetricDefinitions> {
-  /** A gauge. A label's value is literal, or a regular expression after `~`. */
+  /** Selects a gauge. A label's value is literal, or a regular expression if it begins with `~`. */
   gauge<N extends NameOfType<M, 'gauge'>>(name: N, labels?: Matchers<M, N>): Series<'gauge'>
   counter<N extends NameOfType<M, 'counter'>>(name: N, labels?: Matchers<M, N>): Series<'counter'>
-  /** The buckets of a histogram, by `le`. */
+  /** Selects the buckets of a histogram, by `le`. */
   buckets<N extends NameOfType<M, 'histogram'>>(name: N, labels?: Matchers<M, N>): Series<'counter'>
-  /** The number of observations of a histogram. */
+  /** Selects the number of observations of a histogram. */
   count<N extends NameOfType<M, 'histogram'>>(name: N, labels?: Matchers<M, N>): Series<'counter'>
-  /** The sum of the observations of a histogram. */
+  /** Selects the sum of the observations of a histogram. */
   sum<N extends NameOfType<M, 'histogram'>>(name: N, labels?: Matchers<M, N>): Series<'counter'>
 }
 
@@ -50,11 +50,14 @@ function selectors<M extends MetricDefinitions>(scope: Readonly<Record<string, s
 const ofTestnet = { namespace: '~$namespace', testnet: '~$testnet' }
 const ofNode = { ...ofTestnet, group: '~$group', node: '~$node' }
 
-/** Metrics served by the selected nodes. */
+/** Selects the metrics of the nodes that the user has chosen in the dashboard. */
 export const node = selectors<NodeMetrics>(ofNode)
-/** Metrics served by all nodes of the testnet. */
+/** Selects the metrics of all nodes of the testnet. */
 export const everyNode = selectors<NodeMetrics>(ofTestnet)
-/** Metrics about the testnet, served by the operator or the supervisor; `seenNode`: about the selected nodes. */
+/**
+ * Selects the metrics about the testnet, which the operator or the testnet supervisor serves. `seenNode` limits them to
+ * the chosen nodes.
+ */
 export const seen = selectors<TestnetMetrics>(ofTestnet)
 export const seenNode = selectors<TestnetMetrics>(ofNode)
 export const runner = selectors<RunnerMetrics>(ofTestnet)
@@ -68,7 +71,7 @@ const processMetrics = {
 } as const satisfies MetricDefinitions
 export const nodeProcess = selectors<typeof processMetrics>(ofNode)
 
-/** Metrics that the selected clients of other projects serve themselves. */
+/** These labels select the metrics that the chosen clients of other projects serve themselves. */
 const ofClient = { ...ofNode, component: 'client' }
 export const selectClient = <Metrics extends MetricDefinitions>() => selectors<Metrics>(ofClient)
 export const scrapeMetrics = {
@@ -76,7 +79,7 @@ export const scrapeMetrics = {
 } as const
 export const clientSeries = selectClient<typeof scrapeMetrics & typeof processMetrics>()
 
-/** The selected replicas of the operator, by address. */
+/** This label selects the chosen replicas of the operator by their address. */
 const ofOperator = { instance: '~$operator' }
 export const operator = selectors<OperatorMetrics>(ofOperator)
 export const operatorProcess = selectors<typeof processMetrics>(ofOperator)
@@ -84,12 +87,12 @@ export const operatorProcess = selectors<typeof processMetrics>(ofOperator)
 /** Returns the rate per second, over Grafana's window for the scrape interval. */
 export const perSecond = (series: Series<'counter'>): string => `rate(${series}[$__rate_interval])`
 /**
- * The exact number of events since the previous point of a graph. `increase` extrapolates each bucket of a histogram differently,
- * which drew a deep reorg where there was a shallow one.
+ * Returns the exact number of events since the previous point of a graph. `increase` does not work here: it
+ * extrapolates each bucket of a histogram differently, which drew a deep reorg where there was a shallow one.
  */
 export const perPoint = (series: Series<'counter'>): string => `clamp_min(${series} - ${series} offset $__interval, 0)`
 
-/** `operation by (labels) (expression)`; over everything without labels. */
+/** Returns `operation by (labels) (expression)`. If `by` is empty, it aggregates over all series. */
 const aggregate = (operation: 'sum' | 'min' | 'max' | 'avg' | 'count', by: string, expression: string): string =>
   by === '' ? `${operation}(${expression})` : `${operation} by (${by}) (${expression})`
 export const sum = (by: string, expression: string): string => aggregate('sum', by, expression)
@@ -97,19 +100,20 @@ export const max = (by: string, expression: string): string => aggregate('max', 
 export const min = (by: string, expression: string): string => aggregate('min', by, expression)
 export const avg = (by: string, expression: string): string => aggregate('avg', by, expression)
 
-/** The quantile of a histogram's observations of late. */
+/** Returns a quantile of a histogram's recent observations. `share` is between 0 and 1. */
 export const histogramQuantile = (share: number, by: string, buckets: Series<'counter'>): string =>
   `histogram_quantile(${share}, ${sum(by === '' ? 'le' : `le, ${by}`, perSecond(buckets))})`
 
 /**
- * A 0 called `none` as long as nothing of the kind has happened, so that a healthy testnet shows that it looked. Nothing
- * when `alive`, a series that is always served, is not there.
+ * Returns the expression, or a series called `none` with the value 0 while the expression has no data. A healthy
+ * testnet then shows a zero instead of an empty panel. `alive` is a series that is always served. If even that is
+ * missing, the panel stays empty.
  */
 export const orNone = (label: string, expression: string, alive: string): string =>
   `(${expression}) or on() label_replace(0 * count(${alive}), "${label}", "none", "", "")`
 
-/** Returns a function that gives the rates of a counter by labels, with a 0 called `none` under the first (see `orNone`). */
+/** Returns a function that gives the rates of a counter by labels. It applies `orNone` with the first label. */
 export const ratesOrNone =
   (alive: string) =>
   (by: string, counter: Series<'counter'>): string =>
-    orNone(by.split(',')[0]!, sum(by, perSecond(counter)), alive)
+    orNone(by.replace(/,.*/, ''), sum(by, perSecond(counter)), alive)

@@ -1,3 +1,4 @@
+// The dashboard of one testnet as a whole: whether its nodes agree, and whether its chain grows.
 import { exactly } from './meaning.ts'
 import { currentState, finalizedHeight, headHeight, heightSpread, partitionMap } from './overview.ts'
 import { type DashboardSource, lines, states } from './panel.ts'

@@ -1,5 +1,5 @@
-// Decides with the API server who calls the agent, and on which pods that caller may act. Labels prove nothing, because anybody can
-// set them. It follows the owners instead:
+// Asks the API server who is calling the net agent, and decides on which pods that caller may act. Labels prove
+// nothing, because anybody can set them. The check follows the owner references instead:
 //
 //   token -> its pod -> Job -> ChaosExperiment -(spec.testnet)-> Testnet <- StatefulSet <- the pod of the request
 //
@@ -8,9 +8,10 @@
 import { ATTACH_ALLOWED, ATTACH_LABEL } from '../../api/cluster/pod-members.ts'
 import { endPhases } from '../../api/cluster/status.ts'
 import type { TestnetGroup } from '../../api/testnet/testnet.ts'
+import { required } from '../../foundation/required.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import type { PodReference } from '../../runtime/network/protocol.ts'
-import { isOptedIn, isSelected, nodeContainerName } from '../attach/members.ts'
+import { isOptedIn, isSelected, nodeContainerName, podSelectionOf } from '../attach/members.ts'
 import { AGENT_AUDIENCE } from '../chaos/names.ts'
 import { experiments, testnetsOfRun } from '../chaos/stored-experiment.ts'
 import type { Api } from '../runtime/api.ts'
@@ -27,30 +28,33 @@ export interface AgentCaller {
   readonly experiment: string
   /** The uid of the experiment. */
   readonly run: string
-  /** The absolute end of its faults, milliseconds since the epoch. */
+  /** The time at which all its faults must have ended, in milliseconds since the epoch. */
   readonly notAfter: number
-  /** The Testnet of the experiment, and the others of its plan. */
+  /** The Testnet of the experiment, and the other Testnets of its plan. */
   readonly testnets: readonly CallerTestnet[]
 }
 
 interface CallerTestnet {
   readonly name: string
   readonly uid: string
-  /** Its groups that select pods. */
+  /** The groups of the Testnet that select existing pods. */
   readonly selecting: readonly TestnetGroup[]
 }
 
 const selectingGroup = ({ selecting }: CallerTestnet, pod: Pod): TestnetGroup | undefined =>
-  selecting.find(({ pods }) => isSelected(pods!, pod))
+  selecting.find(group => isSelected(podSelectionOf(group), pod))
 
 const forbidden = (message: string): HttpError => new HttpError('forbidden', message)
 
-/** Methods throw HttpError, with the code `unavailable` when the API server does not answer. */
+/**
+ * Checks callers and their targets. Methods throw HttpError, with the code `unavailable` if the API server does not
+ * answer.
+ */
 export class AgentAdmission {
   readonly #api: Api
   readonly #machine: string
 
-  /** `machine`: the name of the Kubernetes node on which the agent runs. */
+  /** `machine` is the name of the Kubernetes node on which the net agent runs. */
   constructor(api: Api, machine: string) {
     this.#api = api
     this.#machine = machine
@@ -72,14 +76,15 @@ export class AgentAdmission {
       const testnet = await this.#get(testnets, { namespace, name })
       if (!testnet) throw forbidden(`there is no Testnet ${namespace}/${name}`)
       const selecting = (testnet.spec as { groups: TestnetGroup[] }).groups.filter(({ pods }) => pods)
-      return { name, uid: testnet.metadata.uid!, selecting }
+      return { name, uid: required(testnet.metadata.uid, 'the uid of Testnet', name), selecting }
     })
-    return { namespace, experiment: metadata.name, run: metadata.uid!, notAfter, testnets: found }
+    const run = required(metadata.uid, 'the uid of experiment', metadata.name)
+    return { namespace, experiment: metadata.name, run, notAfter, testnets: found }
   }
 
   /**
-   * Returns the pod with its testnet and the group that selects it, if the caller may act on it and on that container. Only the caller's
-   * namespace is searched.
+   * Returns the pod, its testnet, and the group that selects it, if any. It searches only the caller's namespace.
+   * @throws HttpError `forbidden` if the caller may not act on this pod, or on the container with `containerId`.
    */
   async targetOf(caller: AgentCaller, reference: PodReference, containerId?: string) {
     const { namespace } = caller
@@ -93,7 +98,8 @@ export class AgentAdmission {
     const place = group && (await this.#get(resources.namespaces, { name: namespace }))
     if (group && !(place && isOptedIn(place)))
       throw forbidden(`namespace ${namespace} does not have the label ${ATTACH_LABEL}=${ATTACH_ALLOWED}`)
-    const own = group && pod.status?.containerStatuses?.find(it => it.name === nodeContainerName(group.pods!, pod))
+    const own =
+      group && pod.status?.containerStatuses?.find(it => it.name === nodeContainerName(podSelectionOf(group), pod))
     if (containerId !== undefined && ![own?.containerID, own?.lastState?.terminated?.containerID].includes(containerId))
       throw forbidden(`${containerId} is not the container of the node in ${name}`)
     if (pod.spec?.hostPID) throw forbidden(`${name} shares the processes of its machine`)
@@ -102,7 +108,10 @@ export class AgentAdmission {
     return { pod, testnet, group }
   }
 
-  /** The pods that a selecting Testnet owns are only its observers. */
+  /**
+   * Returns the caller's Testnet that has made the pod. A Testnet that selects pods does not count, because the only
+   * pods that it owns are its observers.
+   */
   async #owningTestnet(caller: AgentCaller, pod: Pod): Promise<CallerTestnet | undefined> {
     const set = await this.#ownerOf(pod, resources.statefulSets)
     // A runner may change the owners of a pod, but nobody can change its name.

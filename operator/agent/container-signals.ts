@@ -18,7 +18,7 @@ interface FrozenContainer {
 
 export class ContainerSignals {
   readonly #nativeProgram: string
-  /** By the uid of the pod. */
+  /** The frozen containers, by the uid of their pod. */
   readonly #frozen = new Map<string, FrozenContainer>()
 
   constructor(nativeProgram: string) {
@@ -30,17 +30,21 @@ export class ContainerSignals {
     return this.#frozen.size === 0
   }
 
-  /** Sends the signal. The caller has checked that `run` may act on this container of the pod. @throws HttpError */
+  /**
+   * Sends a signal to a container. The caller has checked that `run` may act on this container of the pod.
+   * @throws HttpError if another run has frozen the pod, or the signal cannot be sent.
+   */
   async send(uid: string, run: string, order: ContainerOrder): Promise<ContainerReport> {
     const { id, signal } = order
     const held = this.#frozen.get(uid)
     if (held && held.run !== run) throw new HttpError('forbidden', 'another experiment has frozen this pod')
     if (held && held.id !== id) await this.thaw(uid, run)
     const pids = containerProcesses(uid, id)
-    if (pids.length === 0) return { processes: 0, writesTo: [] }
+    const [oldest] = pids
+    if (oldest === undefined) return { processes: 0, writesTo: [] }
     const report = { processes: pids.length, writesTo: [...new Set(pids.flatMap(writtenMounts))] }
     if (signal === 'SIGSTOP') return { ...report, runningThreads: await this.#freeze(uid, run, order) }
-    const targets = signal === 'SIGKILL' ? pids : belowShells(pids[0]!, pids, signal)
+    const targets = signal === 'SIGKILL' ? pids : belowShells(oldest, pids, signal)
     const receivers = targets.filter(pid => !discards(pid, signal))
     const sent = targets.map(pid => sendSignal(pid, signal))
     await this.thaw(uid, run)
@@ -60,7 +64,7 @@ export class ContainerSignals {
     return held?.run === run && (await held.freezer.thaw())
   }
 
-  /** Returns how many threads did not stop. */
+  /** Freezes the container, and returns how many of its threads did not stop. */
   async #freeze(uid: string, run: string, { id, leaseMs }: ContainerOrder): Promise<number> {
     const { freezer } = this.#frozen.getOrInsertComputed(uid, () => {
       const started = new Freezer(this.#nativeProgram, DEFAULT_MAX_LEASE_MS)
@@ -83,8 +87,9 @@ const isIn = (mask: 'SigCgt' | 'SigBlk', pid: number, signal: NodeJS.Signals): b
   ((BigInt(`0x${statusOf(pid, mask)}`) >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n
 
 /**
- * Tells whether the kernel discards the signal, which it does for the first process of a namespace that does not expect it
- * (pid_namespaces(7)). While a process waits in sigtimedwait, as tini does, its status does not show what it has blocked.
+ * Returns whether the kernel discards the signal. It does so for the first process of a namespace, unless that process
+ * expects the signal (pid_namespaces(7)). While a process waits in sigtimedwait, as tini does, its status does not show
+ * which signals it has blocked.
  */
 export const discards = (pid: number, signal: NodeJS.Signals): boolean =>
   signal !== 'SIGKILL' &&
@@ -93,7 +98,10 @@ export const discards = (pid: number, signal: NodeJS.Signals): boolean =>
   !isIn('SigBlk', pid, signal) &&
   !readProcFile(pid, 'wchan').includes('sigtimedwait')
 
-/** Returns the process, or its children if it is a shell without a trap, which would not pass the signal on. */
+/**
+ * Returns the processes that should get the signal: this one, or its children if it is a shell without a trap. Such a
+ * shell would not pass the signal on.
+ */
 function belowShells(pid: number, all: readonly number[], signal: NodeJS.Signals): number[] {
   const isDeaf = /^([^\0]*\/)?(a|ba|da)?sh\0/.test(readProcFile(pid, 'cmdline')) && !isIn('SigCgt', pid, signal)
   const children = isDeaf ? all.filter(other => Number(statusOf(other, 'PPid')) === pid) : []
@@ -108,5 +116,8 @@ function writtenMounts(pid: number): string[] {
       .flatMap(info => (/[12]$/.test(fieldOf(info, 'flags')) ? fieldOf(info, 'mnt_id') : [])),
   )
   const mounts = readProcFile(pid, 'mountinfo').split('\n')
-  return mounts.map(line => line.split(' ')).flatMap(fields => (ids.has(fields[0]!) ? fields[4]! : []))
+  return mounts.flatMap(line => {
+    const [id, , , , mountPoint] = line.split(' ')
+    return id !== undefined && mountPoint !== undefined && ids.has(id) ? mountPoint : []
+  })
 }

@@ -1,12 +1,12 @@
-// Keeps processes stopped through a child process, native/freeze.c. The kernel continues them when that child ends: at a thaw,
-// with its lease, or with the agent (ADR 28).
+// Keeps processes stopped through a child process, native/freeze.c. The kernel continues them when that child ends,
+// which happens at a thaw, when its lease expires, or when the net agent dies (ADR 28).
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 
 export class Freezer {
   readonly #child: ChildProcessWithoutNullStreams
   readonly #answers: AsyncIterator<string>
-  /** Resolves when the processes run again, with the reason if it was not `thaw`. */
+  /** Resolves when the processes run again. The value is the reason, or undefined after a `thaw`. */
   readonly ended: Promise<string | undefined>
 
   /** Starts the native program, with its first lease. */
@@ -19,7 +19,7 @@ export class Freezer {
     child.stderr.on('data', text => {
       complaint += text
     })
-    // A request to a child that has ended gets no answer, which says enough.
+    // A write to a child that has ended fails. That can be ignored, because `#request` notices the missing answer.
     child.stdin.on('error', () => {})
     this.ended = new Promise(resolve =>
       child.on('close', code => resolve(code === 0 ? undefined : complaint.trim() || 'its lease has ended')),

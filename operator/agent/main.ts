@@ -12,7 +12,7 @@ import { Api } from '../runtime/api.ts'
 import { credentials } from '../runtime/credentials.ts'
 import { StartError } from '../runtime/start-error.ts'
 import { AgentAdmission } from './admission.ts'
-import { PodAgents } from './pod-agents.ts'
+import { ServedPods } from './served-pods.ts'
 
 const USAGE = 'usage: node agent.js --machine NODE_NAME --state FOLDER --port PORT'
 
@@ -38,10 +38,10 @@ function options() {
 
 async function main(): Promise<void> {
   const { machine, state, port } = options()
-  // An agent that gets SIGTERM while it starts still cleans up after the one before it.
+  // A net agent that gets SIGTERM while it starts still cleans up after its predecessor.
   const stopped = new Promise(resolve => process.on('SIGTERM', resolve).on('SIGINT', resolve))
   const admission = new AgentAdmission(new Api(credentials(), { userAgent: 'trellis-agent' }), machine)
-  // All pods share the kernel, so the trials run in the agent's own network.
+  // All pods share the kernel, so the net agent can test the kernel's features in its own network namespace.
   const primitives = await tryPrimitives()
   const line = primitives.some(primitive => isNetem(primitive) && !primitive.present)
     ? await startMachineLine().catch(
@@ -49,12 +49,12 @@ async function main(): Promise<void> {
       )
     : undefined
   const nativeProgram = join(import.meta.dirname, NATIVE_PROGRAM)
-  const pods = new PodAgents({ admission, stateFolder: state, nativeProgram, primitives, line, log })
+  const pods = new ServedPods({ admission, stateFolder: state, nativeProgram, primitives, line, log })
   await pods.recover()
   const server = await startServer({
     port,
     admit: request => pods.admit(request),
-    agents: () => pods.agents,
+    agents: () => pods.links,
     retry: () => pods.retryPrimitives(),
     onRefused: (code, message) => log.warn('refused', { code, error: message }),
     onDefect: (error, path) => log.error('defect', { path, error: String(error) }),

@@ -2,23 +2,24 @@
 // after its uid. It needs the machine's process namespace and the capability SYS_PTRACE.
 
 import { closeSync, fstatSync, openSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { required } from '../../foundation/required.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import { readDeviceAddresses } from '../../runtime/network/kernel.ts'
 import type { Device } from '../../runtime/network/traffic-control/tc-commands.ts'
 
-/** The requests for all pods of a machine come together, and share one walk through /proc. */
+/** The result of a walk through /proc is reused for this long, because the requests for all pods come together. */
 const WALK_LASTS_MS = 1_000
 /** The position of `starttime` among the fields after the command's name (proc_pid_stat(5)). */
 const START_TIME_FIELD = 19
 
-/** An open namespace. It is never another one, whatever becomes of the pids. */
+/** An open network namespace. It stays the same namespace even if the pids of its processes are reused. */
 export interface PodNetwork {
   /** The file for `nsenter`. */
   readonly file: string
   readonly address: string
   /** The device that has this address. */
   readonly device: Device
-  /** Returns whether the pod's oldest process still runs in it. */
+  /** Returns whether the pod's oldest process still runs in this namespace. */
   isCurrent(): boolean
   close(): void
 }
@@ -28,10 +29,10 @@ export const podUidsIn = (cgroups: string): Set<string> =>
   new Set(
     cgroups
       .matchAll(/pod([0-9a-f]{8}(?:[-_][0-9a-f]{4}){3}[-_][0-9a-f]{12})/g)
-      .map(([, uid]) => uid!.replaceAll('_', '-')),
+      .map(([, uid]) => required(uid, 'the uid in a cgroup').replaceAll('_', '-')),
   )
 
-/** Returns undefined when the process has ended, or may not be inspected. */
+/** Returns the result of a read from /proc, or undefined if the process has ended or may not be inspected. */
 export function readIfPossible<T>(read: () => T): T | undefined {
   try {
     return read()
@@ -43,7 +44,11 @@ export function readIfPossible<T>(read: () => T): T | undefined {
 const textOf = (pid: string, file: string): string =>
   readIfPossible(() => readFileSync(`/proc/${pid}/${file}`, 'utf8')) ?? ''
 const namespaceOf = (pid: string): number | undefined => readIfPossible(() => statSync(`/proc/${pid}/ns/net`).ino)
-const startOf = (pid: string): number => Number(textOf(pid, 'stat').split(') ').at(-1)!.split(' ')[START_TIME_FIELD])
+/** Returns when the process started, in clock ticks since the boot, or NaN if it has ended. */
+function startOf(pid: string): number {
+  const afterName = textOf(pid, 'stat').replace(/^.*\) /s, '')
+  return Number(afterName.split(' ')[START_TIME_FIELD])
+}
 
 let walked: { readonly at: number; readonly pids: ReadonlyMap<string, readonly string[]> } | undefined
 
@@ -62,7 +67,10 @@ function processesOf(uid: string): string[] {
     .map(({ pid }) => pid)
 }
 
-/** Returns the present processes of a container, the oldest first. Runtimes name its cgroup after its id; CRI-O's monitor has one beside it. */
+/**
+ * Returns the present processes of a container, the oldest first. Runtimes name a container's cgroup after its id.
+ * CRI-O's monitor, conmon, has a cgroup with the same id, which is left out.
+ */
 export function containerProcesses(uid: string, containerId: string): number[] {
   const id = /[0-9a-f]{64}$/.exec(containerId)?.[0]
   if (!id) return []

@@ -1,12 +1,15 @@
-// The I/O for one Testnet that selects pods: it watches those pods, and tells each observer what to read (ADR 28).
+// The I/O for one Testnet that selects existing pods. It watches those pods, and tells each observer which pod to read
+// (ADR 28). A *member* is a selected pod, together with the name that it has as a node.
+
 import { AIM_EVERY_MS, type ObserverReport, type PodMember } from '../../api/cluster/pod-members.ts'
 import { testnetDocument } from '../../api/testnet/testnet.ts'
+import { required } from '../../foundation/required.ts'
 import type { Api } from '../runtime/api.ts'
 import { isRefusal } from '../runtime/api-error.ts'
 import { digest } from '../runtime/drift.ts'
 import { Informer } from '../runtime/informers/informer.ts'
 import { type Pod, resources } from '../runtime/resource.ts'
-import { isUp, nodeServedBy } from '../testnet/observing/pods.ts'
+import { isUp, nodeServedBy, podIpOf } from '../testnet/observing/pods.ts'
 import { specDigest } from '../testnet/planning/experiment-hold.ts'
 import { quote } from '../testnet/reporting/pod-problem.ts'
 import type { AttachProblem, TestnetWorld, ValidTestnet } from '../testnet/world.ts'
@@ -14,7 +17,7 @@ import { followPods, isLivePod, isOptedIn } from './members.ts'
 import { aimObserver, callObserver } from './observer-calls.ts'
 import { nextMembers, notOptedIn, selectionProblem, sharedPodProblem, sharedSelector } from './selection.ts'
 
-/** A Namespace is polled, because an operator with only Roles cannot watch it. */
+/** The label of the Namespace is polled at this interval, because an operator with only Roles cannot watch it. */
 const OPT_IN_EVERY_MS = 3_000
 
 export class Attachment {
@@ -26,7 +29,7 @@ export class Attachment {
   #optIn: { readonly at: number; readonly problem: AttachProblem | undefined } | undefined
   #problem: AttachProblem | undefined
   #pods: readonly Pod[] = []
-  /** By node: the last call to its observer, and the last answer with the uid of the pod that it is about. */
+  /** These two maps have, for each node, the last call to its observer and the last report with the uid of its pod. */
   readonly #calls = new Map<string, { readonly sent: string; readonly at: number; isOpen: boolean }>()
   readonly #reports = new Map<string, ObserverReport & { readonly uid: string | undefined }>()
 
@@ -37,7 +40,8 @@ export class Attachment {
   }
 
   /**
-   * Updates `members`. Returns false while the pods have not been listed. Without a hold, the spec is as the user wrote it.
+   * Updates `members`. Returns false while the pods have not been listed. While an experiment holds the testnet, the
+   * members only follow their replaced pods. Otherwise `testnet` has the spec as the user wrote it.
    * @throws ApiError, ConnectionError
    */
   async select(
@@ -46,7 +50,7 @@ export class Attachment {
     signal: AbortSignal,
   ): Promise<boolean> {
     const { groups } = testnet.spec
-    const namespace = testnet.metadata.namespace!
+    const namespace = required(testnet.metadata.namespace, 'the namespace of Testnet', testnet.metadata.name)
     const before = testnet.status?.members ?? []
     this.#problem = await this.#checkOptIn(namespace, signal)
     if (this.#problem) this.stop()
@@ -72,7 +76,7 @@ export class Attachment {
     return true
   }
 
-  /** Returns what a plan needs to know. */
+  /** Returns what the planner needs to know about the selected pods. */
   stateOf(testnet: ValidTestnet): NonNullable<TestnetWorld['attachment']> {
     const { members } = this
     const unsettled = members.filter(member => {
@@ -93,11 +97,11 @@ export class Attachment {
       const member = this.members.find(({ name }) => name === node)
       if (!member) continue
       const pod = this.#addressOf(member)
-      const access = { host: observer.status!.podIP!, adminToken }
+      const access = { host: podIpOf(observer), adminToken }
       const revision = revisionOf(testnet, node)
       const call = { sent: digest([pod, revision, access.host]), at: performance.now(), isOpen: true }
       const last = this.#calls.get(node)
-      // One call at a time, so that an old address cannot overtake a new one.
+      // Each observer gets one call at a time, so that an old address cannot overtake a new one.
       if (last?.isOpen || (last?.sent === call.sent && call.at - last.at < AIM_EVERY_MS / 2)) continue
       this.#calls.set(node, call)
       const guide = async (): Promise<void> => {

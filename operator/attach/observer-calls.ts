@@ -1,4 +1,4 @@
-// The calls of the operator and of runners to the observer of a selected pod. All throw when it does not answer.
+// The calls that the operator and runners make to the observer of a selected pod. All throw if it does not answer.
 import {
   type ObserverAim,
   type ObserverReport,
@@ -9,7 +9,7 @@ import { requestText } from '../../foundation/net/http-request.ts'
 import { ports } from '../build/names.ts'
 
 const ANSWER_WITHIN_MS = 3_000
-/** The observer itself waits for up to 8 s. */
+/** The wait for a node's silence gets more time, because the observer itself waits for up to 8 s. */
 const SILENCE_WITHIN_MS = 15_000
 const MAX_ANSWER_BYTES = 16_384
 
@@ -19,6 +19,7 @@ export interface ObserverAccess {
   readonly adminToken: string
 }
 
+/** Sends `value` to one route of an observer, and returns the parsed answer. */
 export async function callObserver(
   { host, adminToken }: ObserverAccess,
   route: keyof typeof observerRoutes,
@@ -35,7 +36,10 @@ export async function callObserver(
   return JSON.parse(text)
 }
 
-/** Leases the address of its pod to the observer. Call it after each change, and every `AIM_EVERY_MS`. */
+/**
+ * Tells the observer the address of the pod to read. The address has a lease, so call this after each change and every
+ * `AIM_EVERY_MS`.
+ */
 export const aimObserver = async (
   at: ObserverAccess,
   aim: ObserverAim,

@@ -1,5 +1,6 @@
-// Asks the controllers of selected pods whether they have updated them. A release may change only those controllers, and the
-// status of the Testnet is then still about the old pods. So a gate reads them itself before it starts.
+// Asks the controllers of selected pods whether they have finished their rollout. A release may change only those
+// controllers, and the status of the Testnet then still describes the old pods. So an experiment that gates a release
+// (`spec.testnetVersion`) waits for the controllers too.
 import type { PodMember } from '../../api/cluster/pod-members.ts'
 import type { Api } from '../runtime/api.ts'
 import { ifFound } from '../runtime/api-error.ts'
@@ -19,7 +20,7 @@ interface PodController extends KubeObject {
   }
 }
 
-/** By the kind of a pod's owner. */
+/** Maps the kind of a pod's owner to the resource whose status shows the rollout. */
 const controllers = new Map<string, ApiResource<PodController>>([
   ['StatefulSet', resources.statefulSets],
   ['DaemonSet', resource<PodController>('apps/v1', 'DaemonSet', 'daemonsets')],
@@ -31,13 +32,17 @@ function ownerOf(pod: Pod): string {
   return renamingOwner(pod) ?? `${owner?.kind}/${owner?.name}`
 }
 
+/** Returns whether the controller has seen its newest spec, and has updated all of its pods. */
 export function hasRolledOut({ metadata, spec, status = {} }: PodController): boolean {
   const wanted = Math.max(spec?.replicas ?? 0, status.replicas ?? 0, status.desiredNumberScheduled ?? 0)
   const updated = status.updatedReplicas ?? status.updatedNumberScheduled ?? 0
   return (status.observedGeneration ?? 0) >= (metadata.generation ?? 0) && updated >= wanted
 }
 
-/** Returns why the pods of these members may not be those of the last release. @throws ApiError, ConnectionError */
+/**
+ * Returns why the members may still be pods of an earlier release, or undefined if the rollout is complete.
+ * @throws ApiError, ConnectionError
+ */
 export async function unfinishedRollout(
   api: Api,
   selection: { readonly namespace: string; readonly labelSelector: string },

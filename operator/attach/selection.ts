@@ -1,8 +1,10 @@
-// Resolves the selections of a Testnet into its members, or says why it cannot. The operator and the command share it. Pure.
+// Resolves the `pods` selections of a Testnet into its members, or says why it cannot. The operator and the `trellis`
+// command share this code. Pure.
 
 import { ATTACH_ALLOWED, ATTACH_LABEL, MAX_POD_MEMBERS, type PodMember } from '../../api/cluster/pod-members.ts'
 import { formatPath } from '../../api/parsing/errors.ts'
 import type { TestnetGroup } from '../../api/testnet/testnet.ts'
+import { required } from '../../foundation/required.ts'
 import { plural } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { compareNaturally, nodeNameFor } from '../../testnet/selected.ts'
@@ -10,27 +12,36 @@ import type { Pod } from '../runtime/resource.ts'
 import { resolveMembers } from '../testnet/stored-testnet.ts'
 import type { AttachProblem, ValidTestnet } from '../testnet/world.ts'
 import { findFreezeLimit } from './liveness.ts'
-import { followPods, isLivePod, isSelected, livePodsOf, nodeContainerName, renamingOwner } from './members.ts'
+import {
+  followPods,
+  isLivePod,
+  isSelected,
+  livePodsOf,
+  nodeContainerName,
+  podSelectionOf,
+  renamingOwner,
+} from './members.ts'
 
 /** A node without a pod stays a member for this long, because its controller may be about to replace the pod. */
 export const MEMBER_GRACE_MS = 30_000
 
 type Group = Pick<TestnetGroup, 'name' | 'pods' | 'count'>
 
+/** Returns the problem of a namespace that lacks the label which allows Trellis to attach. */
 export const notOptedIn = (namespace: string): AttachProblem => ({
   reason: 'NotOptedIn',
   what: `namespace ${namespace} does not allow Trellis to attach to its pods`,
   fix: `have its owner run \`kubectl label namespace ${namespace} ${ATTACH_LABEL}=${ATTACH_ALLOWED}\``,
 })
 
-/** Returns the selector of the labels that all these groups demand. */
+/** Returns a label selector with the labels that all these groups have in common. */
 export const sharedSelector = (groups: readonly Group[]): string =>
-  Object.entries(groups[0]!.pods!.labels)
-    .filter(([label, value]) => groups.every(({ pods }) => pods!.labels[label] === value))
+  Object.entries(podSelectionOf(required(groups[0], 'the first group')).labels)
+    .filter(([label, value]) => groups.every(group => podSelectionOf(group).labels[label] === value))
     .map(pair => pair.join('='))
     .join(',')
 
-/** Returns the members after pods have been replaced, added and removed. `now`: milliseconds since the epoch. */
+/** Returns the members after pods have been replaced, added and removed. `now` is in milliseconds since the epoch. */
 export function nextMembers(
   before: readonly PodMember[],
   groups: readonly Group[],
@@ -40,7 +51,7 @@ export function nextMembers(
   const kept = followPods(before, groups, pods).flatMap(({ goneSince = new Date(now).toISOString(), ...member }) => {
     const group = groups.find(({ name }) => name === member.group)
     const pod = pods.find(({ metadata }) => metadata.uid === member.uid)
-    if (!group || (pod && !isSelected(group.pods!, pod))) return []
+    if (!group || (pod && !isSelected(podSelectionOf(group), pod))) return []
     // A StatefulSet replaces a pod only when it has ended, however long that takes.
     if (pod && (isLivePod(pod) || pod.metadata.deletionTimestamp)) return member
     return now - Date.parse(goneSince) < MEMBER_GRACE_MS ? { ...member, goneSince } : []
@@ -49,14 +60,14 @@ export function nextMembers(
   return groups.flatMap(group => {
     const own = kept.filter(member => member.group === group.name)
     const added = livePodsOf(group, pods).filter(({ metadata }) => !own.some(({ pod }) => pod === metadata.name))
-    // In the order of `plan`, whichever pod came first.
+    // The members are sorted as `trellis plan` lists them, whichever pod came first.
     return [...own, ...added.map(pod => newMember(group.name, pod, names))]
       .map(member => withFreezeLimit(member, group, pods))
       .sort((a, b) => compareNaturally(a.name, b.name))
   })
 }
 
-/** Returns the member with the limit of its present pod, which may have another probe than the one before. */
+/** Returns the member with the freeze limit of its present pod, whose probe may differ from that of the last pod. */
 function withFreezeLimit(member: PodMember, group: Group, pods: readonly Pod[]): PodMember {
   const pod = pods.find(({ metadata }) => metadata.uid === member.uid)
   if (!pod || !group.pods) return member
@@ -65,13 +76,13 @@ function withFreezeLimit(member: PodMember, group: Group, pods: readonly Pod[]):
   return freezeLimit ? { ...rest, freezeLimit } : rest
 }
 
-/** Adds the name of the new node to `taken`. */
+/** Makes the member for a pod, and adds its node name to `taken`. */
 function newMember(group: string, pod: Pod, taken: Set<string>): PodMember {
   const { name, uid } = pod.metadata
   const owner = renamingOwner(pod)
   const node = nodeNameFor(name, taken)
   taken.add(node)
-  return { name: node, group, pod: name, uid: uid!, ...(owner && { owner }) }
+  return { name: node, group, pod: name, uid: required(uid, 'the uid of pod', name), ...(owner && { owner }) }
 }
 
 /** Returns the first reason why these members cannot be the nodes of the groups. */
@@ -86,13 +97,14 @@ export function selectionProblem(
   for (const [index, group] of groups.entries())
     for (const pod of livePodsOf(group, pods)) {
       const selects = `spec.groups[${index}].pods selects ${pod.metadata.name}`
-      const other = groups.find(each => each !== group && isSelected(each.pods!, pod))
+      const other = groups.find(each => each !== group && isSelected(podSelectionOf(each), pod))
       if (other) return wrong(`${selects}, and so does group ${other.name}`, 'add a label that tells the groups apart')
-      // Its observer could otherwise call any port of that machine.
+      // The observer of such a pod could call any port of the machine.
       if (pod.spec?.hostNetwork)
         return wrong(`${selects}, which uses the network of its machine`, 'run it without `hostNetwork`')
-      const containers = listed(pod.spec!.containers.map(({ name }) => name))
-      if (!nodeContainerName(group.pods!, pod))
+      const { containers: all } = required(pod.spec, 'the spec of pod', pod.metadata.name)
+      const containers = listed(all.map(({ name }) => name))
+      if (!nodeContainerName(podSelectionOf(group), pod))
         return wrong(`${selects}, whose containers are ${containers}`, "name the node's in `pods.container`")
     }
   for (const [index, group] of groups.entries()) {

@@ -4,17 +4,18 @@ import { clientOf } from '../../testnet/expand.ts'
 import type { BuildInput, Group } from './input.ts'
 import { ports } from './names.ts'
 
-/** The chart's PodMonitor scrapes the container port of this name, at the path in this annotation of the pod. */
+/** The chart's PodMonitor scrapes the container port with this name. It takes the path from the annotation below. */
 const METRICS_PORT = 'metrics'
 export const METRICS_PATH_ANNOTATION = 'trellis.dev/metrics-path'
 const takenNames: readonly string[] = [...Object.keys(ports), METRICS_PORT]
 
 export interface PodClientPorts {
   readonly ports: readonly { readonly name: string; readonly containerPort: number }[]
-  /** Absent when the client has no metrics of its own. */
-  readonly metrics?: { readonly port: number; readonly path: string }
+  /** Where the client serves its own metrics. It is absent if the client has none. */
+  readonly metrics?: { readonly port: number | undefined; readonly path: string }
 }
 
+/** Returns the container ports of the group's client. A name that Trellis uses itself gets the prefix `app-`. */
 export function clientPortsOf(spec: BuildInput['spec'], group: Group['spec']): PodClientPorts {
   const client = clientOf({ spec }, group)?.client
   if (!client) return { ports: [] }
@@ -24,6 +25,6 @@ export function clientPortsOf(spec: BuildInput['spec'], group: Group['spec']): P
     name === metrics?.port ? METRICS_PORT : takenNames.includes(name) ? `app-${name}` : name
   return {
     ports: Object.entries(open).map(([name, containerPort]) => ({ name: nameOf(name), containerPort })),
-    ...(metrics && { metrics: { port: open[metrics.port]!, path: metrics.path } }),
+    ...(metrics && { metrics: { port: open[metrics.port], path: metrics.path } }),
   }
 }

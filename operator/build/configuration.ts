@@ -1,10 +1,12 @@
-// ConfigMaps and Secrets: one of each for every revision of a group, and one of each for the testnet. Keys of the data are file names.
+// Builds the ConfigMaps and Secrets: one of each for the testnet, and one of each for every revision of a group. The
+// keys of their data are file names.
 
 import { z } from 'zod'
 import { type Genesis, genesisSchema } from '../../api/configs/node-config.ts'
 import { type NodeLayers, splitLayers } from '../../api/testnet/config-layers.ts'
 import { usedProcessSchema } from '../../api/testnet/several-testnets.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
+import { required } from '../../foundation/required.ts'
 import { scriptsOf } from '../../testnet/containers/container-layout.ts'
 import type { ConfigMap, Secret } from '../runtime/resource.ts'
 import { DIRECT_ENTRY } from './connections.ts'
@@ -17,9 +19,9 @@ import { scriptData } from './scripts.ts'
 export const TESTNET_FILE = 'testnet.json'
 export const GROUP_FILE = 'group.json'
 export const ADMIN_FILE = 'admin.json'
-/** Key in the testnet's Secret: the token of the nodes' administration ports, as plain text. */
+/** This key of the testnet's Secret has the token of the nodes' administration ports, as plain text. */
 export const ADMIN_TOKEN = 'adminToken'
-/** Key in the testnet's Secret: what it uses of other testnets. */
+/** This key of the testnet's Secret has the endpoints and variables that it uses of other testnets. */
 export const USED_FILE = 'used.json'
 /** The API server allows 1 MiB of data in a ConfigMap or, decoded, in a Secret. Some of that is left for the metadata. */
 export const MAX_DATA_BYTES = 1_000_000
@@ -34,11 +36,14 @@ export class TooLargeError extends Error {
   override readonly name = 'TooLargeError'
 }
 
-/** @throws TooLargeError */
+/** Returns the ConfigMaps and Secrets of the testnet and its groups. @throws TooLargeError */
 export function configuration(input: BuildInput): Configuration {
   const { expanded, namespace, owner, adminToken } = input
   const layers = splitLayers(podConfigs(input))
-  const of = (node: string): NodeLayers => layers.get(node)!
+  const layersOf = (node: string): NodeLayers => required(layers.get(node), 'the configuration of node', node)
+  // The nodes of a testnet or a group share that layer, so the first one can supply it.
+  const sharedLayersOf = ([first]: readonly { readonly name: string }[]): NodeLayers =>
+    layersOf(required(first, 'the first node').name)
   const metadata = (name: string, labels: Record<string, string>) => ({
     name,
     namespace,
@@ -48,9 +53,9 @@ export function configuration(input: BuildInput): Configuration {
   const own = metadata(testnetObject(expanded.name), commonLabels(expanded.name))
   const config: ConfigMap = {
     metadata: own,
-    data: { [TESTNET_FILE]: JSON.stringify(of(expanded.nodes[0]!.name).testnet), ...(input.direct && DIRECT_ENTRY) },
+    data: { [TESTNET_FILE]: JSON.stringify(sharedLayersOf(expanded.nodes).testnet), ...(input.direct && DIRECT_ENTRY) },
   }
-  bounded('ConfigMap', own.name, config.data, 'fewer genesis accounts, validators or nodes')
+  assertFits('ConfigMap', own.name, config.data, 'fewer genesis accounts, validators or nodes')
   const admin = adminSecret(own, adminToken, input.others && { [USED_FILE]: JSON.stringify(input.others.used) })
   const groups = groupsOf(input).map(({ name, role, nodes, spec }) => {
     const meta = metadata(revisionObject(expanded.name, input.spec, spec), groupLabels(expanded.name, name, role))
@@ -59,19 +64,19 @@ export function configuration(input: BuildInput): Configuration {
       metadata: meta,
       data: {
         ...scriptData(scriptsOf(input.spec, name)),
-        [GROUP_FILE]: JSON.stringify(of(nodes[0]!.name).group),
-        ...Object.fromEntries(nodes.map(node => [file(node.name), JSON.stringify(of(node.name).node)])),
+        [GROUP_FILE]: JSON.stringify(sharedLayersOf(nodes).group),
+        ...Object.fromEntries(nodes.map(node => [file(node.name), JSON.stringify(layersOf(node.name).node)])),
       },
     }
     // All nodes share the token, so it is stored once, in the testnet's Secret.
     const keys = Object.fromEntries(
       nodes.map(node => {
-        const { adminToken: _token, ...own } = of(node.name).keys
+        const { adminToken: _token, ...own } = layersOf(node.name).keys
         return [file(node.name), JSON.stringify(own)]
       }),
     )
-    bounded('ConfigMap', meta.name, config.data, `split group ${name} into several`)
-    bounded(
+    assertFits('ConfigMap', meta.name, config.data, `split group ${name} into several`)
+    assertFits(
       'Secret',
       meta.name,
       keys,
@@ -91,16 +96,18 @@ const usedSchema = z.array(usedProcessSchema.extend({ version: z.string() }))
 /** Returns the nodes and services of other testnets in the text of USED_FILE. */
 export const usedProcessesIn = (text: string | undefined) => usedSchema.safeParse(tryParseJson(text)).data ?? []
 
+/** Returns the testnet's Secret, with the administration token and the entries in `more`. */
 export const adminSecret = (metadata: Secret['metadata'], adminToken: string, more = {}): Secret =>
   secret(metadata, { [ADMIN_TOKEN]: adminToken, [ADMIN_FILE]: JSON.stringify({ adminToken }), ...more })
 
+/** Returns a Secret with these texts, encoded in base64. */
 export const secret = (metadata: Secret['metadata'], texts: Readonly<Record<string, string>>): Secret => ({
   metadata,
   type: 'Opaque',
   data: Object.fromEntries(Object.entries(texts).map(([file, text]) => [file, Buffer.from(text).toString('base64')])),
 })
 
-function bounded(kind: string, name: string, data: Record<string, string> | undefined, help: string): void {
+function assertFits(kind: string, name: string, data: Record<string, string> | undefined, help: string): void {
   const bytes = Object.entries(data ?? {}).reduce((sum, [file, text]) => sum + file.length + Buffer.byteLength(text), 0)
   if (bytes > MAX_DATA_BYTES)
     throw new TooLargeError(

@@ -34,11 +34,11 @@ const hasAgents = ({ settings }: Input): boolean => settings.runner?.agentPort !
 export const startsDirect = (input: Input): boolean =>
   runsClients(input.spec) && hasAgents(input) && relayReasonOf(input) === undefined
 
-/** Returns what in the spec needs relays. */
+/** Returns the first setting in the spec that needs relays, or undefined if there is none. */
 function relayReasonOf({ spec, expanded }: Input): RelayReason | undefined {
   if (spec.chaos?.kernel === false)
     return { path: ['chaos', 'kernel'], reason: 'the Testnet says `chaos.kernel: false`', fix: 'remove that line' }
-  // An agent acts only for an experiment, and these links outlast every run.
+  // A net agent acts only for an experiment, but these links outlast every run.
   if (expanded.links.length > 0)
     return {
       path: ['network'],
@@ -65,12 +65,12 @@ function relayReasonOf({ spec, expanded }: Input): RelayReason | undefined {
   return undefined
 }
 
-/** Checks that the testnet can work with the connections that it has. */
+/** Returns the violations if the spec cannot work with the kind of connections that the testnet has. */
 export function checkConnections(input: Input & Pick<BuildInput, 'direct'>): RuleViolation[] {
   const { spec, direct } = input
   for (const [index, group] of spec.groups.entries()) {
     const { client } = clientOf({ spec }, group) ?? {}
-    // The filter has the server's key only where the preset itself sets up TLS.
+    // The filter of closed methods has the server's key only if the preset itself sets up TLS.
     const hasKey = client && client.name !== 'exec' && hasTlsRpc(clients[client.name])
     if (!client?.closedMethods?.length || !hasTlsRpc(client) || hasKey) continue
     const path = ['spec', 'groups', index, 'client', 'exec', 'closedMethods']

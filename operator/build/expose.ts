@@ -1,4 +1,6 @@
-// The objects by which applications reach a group with `expose`: who may connect, the Service, the routes to it, and the Secret.
+// Builds the objects through which applications reach a group with `expose`: the network policy, the Service, the
+// routes to it, and the Secret with its URLs.
+
 import {
   accessVariables,
   type ChainAccess,
@@ -10,6 +12,7 @@ import { fill } from '../../api/client/placeholders.ts'
 import type { Expose } from '../../api/cluster/expose.ts'
 import type { Testnet, TestnetGroup } from '../../api/testnet/testnet.ts'
 import { apiPassword, hasPort, portsIn } from '../../clients/presets/endpoints.ts'
+import { required } from '../../foundation/required.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import type { HttpRoute, Ingress, NetworkPolicy, Secret, Service } from '../runtime/resource.ts'
 import { secret } from './configuration.ts'
@@ -18,7 +21,7 @@ import { environmentSecret, groupLabels, groupObject, groupSelector, nodeHost, p
 
 type Input = Pick<BuildInput, 'spec' | 'expanded' | 'namespace' | 'owner'>
 
-/** The Secret of a group has the URLs of so many of its nodes, because a Secret holds 1 MiB. */
+/** The Secret of a group lists the URLs of at most this many nodes, because a Secret holds only 1 MiB. */
 const MAX_LISTED_NODES = 256
 
 interface ExposedEndpoint {
@@ -38,14 +41,17 @@ export function exposedEndpoints(spec: Testnet['spec'], group: TestnetGroup): Ma
       portsIn(template)
         .slice(0, 1)
         .map(portName => {
-          const port = numbers[portName]!
+          const port = required(numbers[portName], 'port', portName)
           return [name, { template: template.replaceAll(`{port.${portName}}`, String(port)), portName, port }] as const
         }),
     ),
   )
 }
 
-/** Returns the names of those that the group's program is known to have, by the parameters that its nodes report. */
+/**
+ * Returns the names of the endpoints that the group's program is known to serve, judging by the parameters that its
+ * nodes report.
+ */
 export function knownEndpoints(spec: Testnet['spec'], group: TestnetGroup, parameters?: ChainParameters): string[] {
   const client = clientOf({ spec }, group)?.client
   return [...exposedEndpoints(spec, group)].flatMap(([name, { portName }]) =>
@@ -53,7 +59,7 @@ export function knownEndpoints(spec: Testnet['spec'], group: TestnetGroup, param
   )
 }
 
-/** What only the Secret has. */
+/** The facts that go only into the URLs of the Secret, and not into those of the status. */
 interface UrlFacts {
   readonly password?: string
   readonly parameters?: ChainParameters
@@ -65,7 +71,8 @@ export const serviceUrls = (input: Input, group: Group, facts: UrlFacts = {}): E
 
 function knownUrlsAt(host: string, input: Input, group: Group, { password, parameters }: UrlFacts): Endpoints {
   const urls = urlsAt(host, input, group, password)
-  return Object.fromEntries(knownEndpoints(input.spec, group.spec, parameters).map(name => [name, urls[name]!]))
+  const known = knownEndpoints(input.spec, group.spec, parameters)
+  return Object.fromEntries(known.map(name => [name, required(urls[name], 'the URL of endpoint', name)]))
 }
 
 /** Returns the URLs of the endpoints of a group at this host. */
@@ -92,12 +99,15 @@ const metadataOf = (
   ownerReferences: [owner],
 })
 
-/** Several endpoints may share a port. */
+/** Returns one endpoint for each port, because several endpoints may share a port. */
 const portsOf = ({ spec }: Input, group: Group): ExposedEndpoint[] => [
   ...new Map([...exposedEndpoints(spec, group.spec).values()].map(each => [each.port, each])).values(),
 ]
 
-/** Adds to the testnet's policy. It admits callers to each pod too, so that an application can choose a side of a partition. */
+/**
+ * Returns the policy that admits applications, in addition to the testnet's own policy. It admits them to each pod too,
+ * so that an application can choose a side of a partition.
+ */
 export const exposePolicy = (input: Input, group: Group, { from }: Expose): NetworkPolicy => ({
   metadata: metadataOf(input, group),
   spec: {
@@ -116,6 +126,7 @@ export const exposePolicy = (input: Input, group: Group, { from }: Expose): Netw
   },
 })
 
+/** Returns the Service through which applications reach the group. */
 export const exposeService = (
   input: Input,
   group: Group,
@@ -126,9 +137,9 @@ export const exposeService = (
     type,
     selector: groupSelector(input.expanded.name, group.name),
     ports: portsOf(input, group).map(({ portName: name, port }) => ({ name, port, targetPort: port, protocol: 'TCP' })),
-    // Nonces, pools and filters differ between nodes, so a caller stays with one.
+    // Nonces, pools and filters differ between nodes, so a caller stays with one node.
     sessionAffinity: 'ClientIP',
-    // Keeps the caller's address, which the network policy compares.
+    // This keeps the caller's address, which the network policy checks.
     ...(type !== 'ClusterIP' && { externalTrafficPolicy: 'Local' }),
     ...(type === 'LoadBalancer' && {
       loadBalancerSourceRanges: (from ?? []).flatMap(({ ipBlock }) => ipBlock?.cidr ?? []),
@@ -139,9 +150,13 @@ export const exposeService = (
 function routed({ spec, expanded }: Input, group: Group, hosts: Readonly<Record<string, string>>) {
   const endpoints = exposedEndpoints(spec, group.spec)
   const service = groupObject(expanded.name, group.name)
-  return Object.entries(hosts).map(([name, host]) => ({ name, host, service, port: endpoints.get(name)!.port }))
+  return Object.entries(hosts).map(([name, host]) => {
+    const { port } = required(endpoints.get(name), 'endpoint', name)
+    return { name, host, service, port }
+  })
 }
 
+/** Returns the Ingress, with a rule for each endpoint that has a host. */
 export function exposeIngress(input: Input, group: Group, ingress: NonNullable<Expose['ingress']>): Ingress {
   const { hosts, className, tlsSecretName, annotations } = ingress
   return {
@@ -157,7 +172,7 @@ export function exposeIngress(input: Input, group: Group, ingress: NonNullable<E
   }
 }
 
-/** One for each endpoint, because all rules of a route have the same hosts. */
+/** Returns one HTTPRoute for each endpoint, because all rules of a route have the same hosts. */
 export const exposeRoutes = (
   input: Input,
   group: Group,
@@ -168,7 +183,10 @@ export const exposeRoutes = (
     spec: { parentRefs, hostnames: [host], rules: [{ backendRefs: [{ name: service, port }] }] },
   }))
 
-/** Has the variables of `trellis env`, with the URLs of the Service, and those of the group's nodes. */
+/**
+ * Returns the Secret for applications. It has the variables of `trellis env`, with the URLs of the Service and of each
+ * node.
+ */
 export function environmentOf(input: Input, group: Group, chain: ChainAccess): Secret {
   const { name, seed } = input.expanded
   const facts = { password: apiPassword(seed), parameters: chain.parameters }

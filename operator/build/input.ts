@@ -12,25 +12,25 @@ export type PodChoice = OperatorConfig['operator']
 
 export interface BuildInput {
   readonly spec: Testnet['spec']
-  /** The expanded spec, with the genesis that the testnet began with. */
+  /** The expanded spec, with the genesis with which the testnet began. */
   readonly expanded: ExpandedTestnet
   readonly namespace: string
-  /** Owner of every object, so that Kubernetes deletes them with the Testnet. */
+  /** The Testnet owns every object, so that Kubernetes deletes them together with it. */
   readonly owner: NonNullable<ObjectMeta['ownerReferences']>[number]
   readonly settings: OperatorConfig
-  /** Bearer token of the nodes' administration ports. */
+  /** The bearer token of the nodes' administration ports. */
   readonly adminToken: string
   /** Whether its clients connect without relays (connections.ts). That never changes in the life of a testnet. */
   readonly direct?: boolean
-  /** Absent unless the spec names other testnets. */
+  /** The Testnets that the spec names. It is absent if the spec names none. */
   readonly others?: OtherTestnets | undefined
 }
 
 export interface OtherTestnets {
   readonly named: readonly Testnet[]
-  /** The linked ones that were created before it. A later one must not change a testnet that runs. */
+  /** The linked Testnets that were created before this one. A later Testnet must not change one that already runs. */
   readonly earlier: readonly Testnet[]
-  /** The `version` changes with their Testnet, and with the pods of its services. */
+  /** The nodes and services that it uses. Their `version` changes with their Testnet and with its service pods. */
   readonly used: readonly (UsedProcess & { readonly version: string })[]
 }
 
@@ -42,6 +42,7 @@ export interface Group {
   readonly nodes: readonly ProcessSpec[]
 }
 
+/** Returns the groups and the services of the testnet, each with its nodes. */
 export function groupsOf({ spec, expanded }: Pick<BuildInput, 'spec' | 'expanded'>): Group[] {
   const members = Map.groupBy(processesIn(expanded), ({ group }) => group)
   return processGroupsOf(spec).map(group => ({

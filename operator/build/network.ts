@@ -1,6 +1,8 @@
-// Services, disruption budget and network policy.
+// Builds the Services, the disruption budget and the network policy of a testnet.
+
 import { SUPERVISOR_PORT } from '../../api/cluster/pod-supervisor.ts'
 import { SERVICE_ROLE } from '../../api/testnet/roles.ts'
+import { required } from '../../foundation/required.ts'
 import { FROM_RELAYS_PORT } from '../../testnet/configs/sidecar-config.ts'
 import { processGroupsOf, usedPorts } from '../../testnet/services.ts'
 import { COMMAND_APP, RUNNER_APP } from '../chaos/names.ts'
@@ -26,7 +28,10 @@ const ownedMetadata = (nameFor: (testnet: string) => string, { expanded, namespa
   ownerReferences: [owner],
 })
 
-/** Gives every pod a DNS name as soon as it has an address, because nodes look for each other while they start. */
+/**
+ * Returns the headless Service. It gives every pod a DNS name as soon as the pod has an address, because nodes look for
+ * each other while they start.
+ */
 export function nodesService(input: BuildInput): Service {
   const { expanded } = input
   return {
@@ -40,7 +45,10 @@ export function nodesService(input: BuildInput): Service {
   }
 }
 
-/** One address for all ready bootstrap nodes, for peers outside of the testnet, which need a network policy of their own. */
+/**
+ * Returns the Service with one address for all ready bootstrap nodes, or undefined if there are none. It is meant for
+ * peers outside the testnet, which need a network policy of their own.
+ */
 export function bootstrapEntry(input: BuildInput): Service | undefined {
   const { expanded } = input
   if (!expanded.nodes.some(({ role }) => role === 'bootstrap')) return undefined
@@ -54,7 +62,7 @@ export function bootstrapEntry(input: BuildInput): Service | undefined {
   }
 }
 
-/** Lets a machine be drained node by node. */
+/** Returns the budget that lets a drain of a machine evict only one node at a time. */
 export function disruptionBudget(input: BuildInput): PodDisruptionBudget {
   const { expanded } = input
   return {
@@ -68,13 +76,15 @@ export function disruptionBudget(input: BuildInput): PodDisruptionBudget {
   }
 }
 
-/** The ports of the pods that serve DNS: OpenShift's listen on 5353, and some network plugins compare that port. */
+/** The ports of the pods that serve DNS. OpenShift's pods listen on 5353, and some network plugins check that port. */
 const DNS_PORTS = [53, 5353]
 export const dnsEgress = { ports: DNS_PORTS.flatMap(port => ['UDP', 'TCP'].map(protocol => ({ protocol, port }))) }
 
 /**
- * Opens the p2p ports to peers, and the other ports to the operator, the runners of experiments and the scraper only; expose.ts
- * admits applications. Services, steps and checks reach the endpoints of the nodes. Nodes reach their peers and DNS, also where the namespace denies all egress.
+ * Returns the testnet's network policy. The p2p ports are open to peers. The other ports are open only to the operator,
+ * the runners and the scraper, except that services, steps and checks reach the endpoints of the nodes. expose.ts
+ * admits applications.
+ * Nodes reach their peers and DNS, also where the namespace denies all egress.
  */
 export function networkPolicy(input: BuildInput): NetworkPolicy {
   const { spec, expanded, settings } = input
@@ -84,10 +94,12 @@ export function networkPolicy(input: BuildInput): NetworkPolicy {
   const open = (...names: (keyof typeof ports)[]) => names.map(name => ({ protocol: 'TCP', port: ports[name] }))
   const selector = { matchLabels: testnetSelector(expanded.name) }
   const each = (numbers: readonly number[]) => [...new Set(numbers)].map(port => ({ protocol: 'TCP', port }))
+  const apiPortOf = ({ name, client }: (typeof expanded.nodes)[number]): number =>
+    required(client, 'the client of node', name).client.ports.api
   const toPeers = [
     ...open('p2p', 'websocket'),
     // For a state sync, sidecars ask the RPC of other nodes.
-    ...each(expanded.firstSnapshotHeight ? expanded.nodes.map(({ client }) => client!.client.ports.api) : []),
+    ...each(expanded.firstSnapshotHeight ? expanded.nodes.map(apiPortOf) : []),
     ...(spec.chain.execution ? [{ protocol: 'TCP', port: FROM_RELAYS_PORT }] : []),
   ]
   // As on one machine, clients that connect directly may use any port of each other, over TCP and UDP.

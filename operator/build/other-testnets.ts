@@ -1,4 +1,4 @@
-// What the objects of a testnet have for the other testnets that it names. Pure.
+// Builds what a testnet's objects need for the other testnets that it names: variables, relays and policies. Pure.
 
 import { selectsPods } from '../../api/cluster/pod-members.ts'
 import { foreignUses, neededTestnets, type TestnetRelay } from '../../api/testnet/several-testnets.ts'
@@ -28,7 +28,7 @@ export function relaysOfGroup({ spec, others }: BuildInput, group: string): Test
     : undefined
 }
 
-/** Returns what cannot work because a Testnet only selects its pods, whose addresses change. */
+/** Returns a message for each Testnet that cannot be used because it only selects its pods, whose addresses change. */
 export function whyNotWithSelected(testnet: Testnet, all: readonly Testnet[]): string[] {
   const ofCommands = (testnet.spec.bridges ?? []).flatMap(({ send, from, to }) =>
     send ? [testnet.metadata.name, from, to] : [],

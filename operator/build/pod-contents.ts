@@ -1,7 +1,9 @@
-// What the pod of a node needs for an ordinary image (api/cluster/pod-contents.ts), and a container for each process with an image of its own.
+// Adds the user's `pod` settings (api/cluster/pod-contents.ts) to the pod of a node, such as variables, volumes and the
+// user id. It also adds a container for each process that has an image of its own.
 
 import { processContainer } from '../../api/cluster/pod-layout.ts'
 import type { PodOptions } from '../../api/cluster/pod-options.ts'
+import { required } from '../../foundation/required.ts'
 import { layoutVariables } from '../../testnet/containers/container-layout.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import type { OperatorConfig } from '../config.ts'
@@ -22,22 +24,22 @@ const usualUser: NonNullable<PodOptions['securityContext']> = {
   fsGroup: NODE_USER,
 }
 const FIRST_UNPRIVILEGED_PORT = 1_024
-/** The configuration of a node has its keys, and only the sidecar needs it. */
+/** Only the sidecar may mount this folder, because the configuration of a node contains its keys. */
 const CONFIGURATION = '/etc/trellis/'
 
-/** Keeps the names of the Testnet's volumes apart from ours. */
+/** Prefixes the name of a volume from the Testnet, so that it cannot collide with Trellis' own volumes. */
 const volumeOf = (name: string): string => `extra-${name}`
 
 /**
- * Returns when machines pull an image. A tag may have moved, so they ask the registry, unless the image may have been loaded into
- * them: when its name has no place in a registry, or when Trellis' own images were loaded.
+ * Returns the pull policy for an image. A tag may have moved, so machines normally ask the registry. They do not if the
+ * image may have been loaded into them, which is assumed when its name or that of Trellis' own image has no slash.
  */
 export function pullPolicyOf(image: string, pod: PodOptions, nodes: OperatorConfig['nodes']): string {
   const mayHaveMoved = image !== nodes.image && image.includes('/') && !image.includes('@') && nodes.image.includes('/')
   return pod.imagePullPolicy ?? (mayHaveMoved && nodes.imagePullPolicy !== 'Never' ? 'Always' : nodes.imagePullPolicy)
 }
 
-/** Returns the pod with these additions. Its first container is the node's. */
+/** Returns the pod with the user's settings and the containers of its processes. The first container is the node's. */
 export function withContents(base: PodSpec, { spec, settings }: BuildInput, group: Group): PodSpec {
   const pod = nodePodOptions(spec, group.spec, settings)
   const { readOnlyRootFilesystem = true, ...user } = pod.securityContext ?? usualUser
@@ -74,12 +76,12 @@ export function withContents(base: PodSpec, { spec, settings }: BuildInput, grou
           },
         ],
   )
-  // The kubelet would replace `$(NAME)` and `$$`.
+  // Each `$` is doubled, because the kubelet would replace `$(NAME)` and `$$`.
   const layout = Object.entries(layoutVariables(spec, group.spec)).map(([name, value]) => ({
     name,
     value: value.replaceAll('$', () => '$$'),
   }))
-  const secrets = new Set([...(base.imagePullSecrets ?? []), ...(pod.imagePullSecrets ?? [])].map(({ name }) => name!))
+  const secrets = new Set([...(base.imagePullSecrets ?? []), ...(pod.imagePullSecrets ?? [])].map(({ name }) => name))
   const ports = Object.values(clientOf({ spec }, group.spec)?.client.ports ?? {})
   return {
     ...base,
@@ -93,12 +95,20 @@ export function withContents(base: PodSpec, { spec, settings }: BuildInput, grou
       }),
     },
     ...(keepers.length > 0 && { initContainers: [...(base.initContainers ?? []), ...keepers] }),
-    containers: [{ ...node, ...withImage(node.image!), ...shared, env: [...shared.env, ...layout] }, ...others],
+    containers: [
+      {
+        ...node,
+        ...withImage(required(node.image, 'the image of the node')),
+        ...shared,
+        env: [...shared.env, ...layout],
+      },
+      ...others,
+    ],
     volumes: [...(base.volumes ?? []), ...(pod.volumes ?? []).map(each => ({ ...each, name: volumeOf(each.name) }))],
   } as PodSpec
 }
 
-/** Returns the policy that adds `pod.egress` to the testnet's; none without that field. */
+/** Returns the policy that allows the traffic in `pod.egress`, or an empty list if that field is not set. */
 export function egressPolicies(
   { spec, settings, expanded, namespace, owner }: BuildInput,
   group: Group,

@@ -1,4 +1,5 @@
-// The `pod` settings of the chart and the Testnet as fields of a pod (api/cluster/pod-options.ts).
+// Merges the `pod` settings of the chart and the Testnet (api/cluster/pod-options.ts), and turns them into fields of a
+// pod.
 import { mergePodOptions, type PodOptions } from '../../api/cluster/pod-options.ts'
 import type { Testnet, TestnetGroup } from '../../api/testnet/testnet.ts'
 import type { OperatorConfig } from '../config.ts'
@@ -6,6 +7,7 @@ import type { Pod } from '../runtime/resource.ts'
 
 type PodSpec = NonNullable<Pod['spec']>
 
+/** Returns the pod options of a group, merged from the chart, `spec.defaults` and the group itself. */
 export const nodePodOptions = (spec: Testnet['spec'], group: TestnetGroup, { nodes }: OperatorConfig): PodOptions =>
   onArchitecture(mergePodOptions(nodes.pod, spec.defaults.pod, group.pod), nodes.architecture)
 
@@ -14,8 +16,9 @@ export const onArchitecture = (options: PodOptions, architecture: string | undef
   architecture ? { ...options, nodeSelector: { 'kubernetes.io/arch': architecture, ...options.nodeSelector } } : options
 
 /**
- * Returns the options of a testnet's runners. They follow the nodes into their pool, and get their labels. They do not get the nodes'
- * account, variables and volumes, nor the rules that keep nodes apart, which could leave no machine for a runner.
+ * Returns the pod options for the runners of a testnet. Runners get the labels of the nodes and run in the same pool of
+ * machines. They do not get the nodes' account, variables or volumes. Nor do they get the rules that keep nodes apart,
+ * which could leave no machine for a runner.
  */
 export function runnerPodOptions(spec: Testnet['spec'] | undefined, ofChart: PodOptions | undefined): PodOptions {
   const { labels, annotations, nodeSelector, tolerations, priorityClassName, affinity } = spec?.defaults.pod ?? {}
@@ -30,7 +33,10 @@ export function runnerPodOptions(spec: Testnet['spec'] | undefined, ofChart: Pod
   return mergePodOptions(inherited, ofChart, spec?.chaos?.runnerPod)
 }
 
-/** Returns the fields that place a pod. `alike`: the labels of the pods that a spread constraint counts by default. */
+/**
+ * Returns the fields that decide where a pod runs. By default, a spread constraint counts the pods with the labels
+ * `alike`.
+ */
 export function placement(options: PodOptions, alike: Record<string, string>): Partial<PodSpec> {
   const { nodeSelector, tolerations, affinity, topologySpreadConstraints: spread, priorityClassName } = options
   // The API server drops empty texts, and the stored object would then seem to have been changed.

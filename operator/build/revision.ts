@@ -1,5 +1,6 @@
-// The settings for which nodes must be restarted. Everything else a running network takes over without a restart, or never:
-// genesis, roster and bootstrap peers change when a group is scaled, and scaling must not restart nodes.
+// A group's *revision* is a digest of the settings for which its nodes must be restarted. The genesis, the roster and
+// the bootstrap peers are not part of it, because they change when a group is scaled, and scaling must not restart
+// nodes.
 
 import { startingClient } from '../../api/testnet/releases.ts'
 import { runsClients, type Testnet, type TestnetGroup } from '../../api/testnet/testnet.ts'
@@ -8,16 +9,18 @@ import type { ProcessGroup } from '../../testnet/services.ts'
 import { digest } from '../runtime/drift.ts'
 import { groupObject } from './names.ts'
 
-/** Annotation of the pod template: another value makes a new revision of the group. */
+/** This annotation of the pod template has the revision, so that a new revision replaces the pods. */
 export const REVISION_ANNOTATION = 'trellis.dev/revision'
 /**
- * Annotation of the StatefulSet: the digest of its pod template. A stored partition belongs to the template of that digest.
+ * This annotation of the StatefulSet has the digest of its pod template. The stored `partition` of the rolling update
+ * applies to the template with that digest.
  */
 export const TEMPLATE_ANNOTATION = 'trellis.dev/template'
 
 /**
- * The digest of a group's settings as they are written. It does not cover names, counts, keys and weights: weights are fixed
- * with the genesis. An override for one node changes the revision of its whole group, also when the node does not exist yet.
+ * Returns the digest of a group's settings as they are written. It does not cover names, counts, keys or weights, which
+ * are fixed with the genesis. An override for one node changes the revision of its whole group, even if that node does
+ * not exist yet.
  */
 export function groupRevision(spec: Testnet['spec'], group: ProcessGroup): string {
   const scripts = scriptsOf(spec, group.name)
@@ -27,12 +30,12 @@ export function groupRevision(spec: Testnet['spec'], group: ProcessGroup): strin
 
 function settingsRevision(spec: Testnet['spec'], group: ProcessGroup): string {
   const { chain, network, defaults, load, groups } = spec
-  // A service also has the ports of the clients that it uses.
+  // A service's revision also covers the ports of the clients that it uses.
   if (group.service)
     return digest({ service: group.service, ports: groups.map(({ client }) => client?.exec?.ports ?? {}) })
   const client = startingClient(spec, group)
   const hasNat = groups.some(({ reachable }) => reachable === false)
-  // Nodes read links again while they run. The region of a node follows from the names of the regions.
+  // Links are left out, because running nodes read them again. A node's region follows from the names of the regions.
   const { links: _, regions, ...rest } = network
   // Only the runner reads the settings of the generator.
   const { generator: _generator, ...sent } = load ?? {}

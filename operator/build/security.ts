@@ -1,6 +1,6 @@
 // What the containers of pods may do.
 
-/** All containers but the net agent have no rights, and can change no file system but their volumes. */
+/** Every container except the net agent runs without privileges, and can write only to its volumes. */
 export const withoutRights = {
   allowPrivilegeEscalation: false,
   readOnlyRootFilesystem: true,

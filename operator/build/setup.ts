@@ -10,14 +10,18 @@ type TestnetOwner = BuildInput['owner']
 
 const VOLUME = 'setup'
 
+/** Returns whether a client has a *setup*, which makes files such as the genesis once for all nodes. */
 export const hasSetup = (spec: Testnet['spec']): boolean =>
   spec.groups.some(group => clientOf({ spec }, group)?.client.hasSetup)
 
-/** The name has a part of the uid, so that no pod can mount the Secret of a deleted testnet of the same name. */
+/**
+ * Returns the name of the Secret. It contains a part of the uid, so that no pod can mount the Secret of a deleted
+ * testnet with the same name.
+ */
 export const setupObject = ({ name, uid }: Pick<TestnetOwner, 'name' | 'uid'>): string =>
   `${name}--setup.${uid.replaceAll('-', '').slice(0, 8) || 'new'}`
 
-/** `files`: in base64. */
+/** Returns the Secret with the result of the setup. `files` is already in base64. */
 export const setupSecret = (owner: TestnetOwner, namespace: string, files: string): Secret => ({
   metadata: { name: setupObject(owner), namespace, labels: commonLabels(owner.name), ownerReferences: [owner] },
   type: 'Opaque',
@@ -25,7 +29,7 @@ export const setupSecret = (owner: TestnetOwner, namespace: string, files: strin
   data: { [storedSetup.key]: files },
 })
 
-/** The Secret is optional, because the first pods start before it exists. */
+/** Returns the volume for that Secret. It is optional, because the first pods start before the Secret exists. */
 export const setupVolume = (owner: TestnetOwner) => ({
   name: VOLUME,
   secret: { secretName: setupObject(owner), optional: true },

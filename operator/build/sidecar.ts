@@ -1,6 +1,8 @@
 // The sidecar of a client in a pod. It runs in the client's image, which may contain nothing but the client: an init container
 // copies the sidecar there, with Node.js and its libraries (clients/sidecar/install.ts).
+
 import { keeperSocket, TOOLS_FOLDER } from '../../api/cluster/pod-layout.ts'
+import { required } from '../../foundation/required.ts'
 import { bundleOf, flagsOf, libcEnvironment, nodeEnvironment, type ProgramSpec } from '../../testnet/program.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { StatefulSet } from '../runtime/resource.ts'
@@ -13,6 +15,7 @@ type Container = PodSpec['containers'][number]
 const VOLUME = 'sidecar'
 const TEMPORARY_VOLUME = 'tmp'
 
+/** The command that starts the copied Node.js with its own loader and libraries, in any image. */
 export const INSTALLED_NODE = [
   `${TOOLS_FOLDER}/loader`,
   '--library-path',
@@ -35,6 +38,7 @@ export interface PodSidecar {
   readonly volumes: NonNullable<PodSpec['volumes']>
 }
 
+/** Returns what a pod needs to run the sidecar: the init container, the command and the volumes. */
 export const sidecar = (
   spec: ProgramSpec,
   { nodes }: Pick<OperatorConfig, 'nodes'>,
@@ -55,7 +59,7 @@ export const sidecar = (
     // The client gets its own folder as HOME. This one is for the setup, and for `kubectl exec`.
     env: Object.entries(nodeEnvironment({ HOME: '/tmp', ...libcEnvironment(spec) })).map(([name, value]) => ({
       name,
-      value: value!,
+      value: required(value, 'the variable', name),
     })),
     volumeMounts: [
       { name: VOLUME, mountPath: TOOLS_FOLDER, readOnly: true },

@@ -1,4 +1,4 @@
-// A group of nodes as a StatefulSet. Its pods start all at once and keep their names and data.
+// Builds the StatefulSet of a group of nodes. Its pods start all at once, and keep their names and data.
 
 import type { PodOptions } from '../../api/cluster/pod-options.ts'
 import { SUPERVISOR_PORT } from '../../api/cluster/pod-supervisor.ts'
@@ -43,6 +43,10 @@ const ADMIN_VOLUME = 'admin'
 
 type Spec = NonNullable<StatefulSet['spec']>
 type PodSpec = NonNullable<Spec['template']['spec']>
+type Container = PodSpec['containers'][number]
+type NodeContainer = Container & Required<Pick<Container, 'env' | 'ports' | 'volumeMounts'>>
+/** The spec of a node's pod before `withContents` has added to it. */
+type BasePodSpec = Omit<PodSpec, 'containers'> & Required<Pick<PodSpec, 'volumes'>> & { containers: [NodeContainer] }
 
 /** Returns the StatefulSet with partition 0, so that all pods get the newest revision; a rollout raises the partition. */
 export function statefulSet(input: BuildInput, group: Group): StatefulSet {
@@ -55,9 +59,9 @@ export function statefulSet(input: BuildInput, group: Group): StatefulSet {
   const annotations = {
     ...(settings.nodes.scrapeAnnotations && !group.spec.service && scrapeAnnotations(ports.http)),
     ...pod.annotations,
-    // An observer takes new settings while it runs.
+    // An observer needs no revision, because it takes new settings while it runs.
     ...(!group.spec.pods && { [REVISION_ANNOTATION]: groupRevision(spec, group.spec) }),
-    // A pod opens its relays only once.
+    // A pod opens its relays only once, so a change of them must replace the pod.
     ...(relays && { 'trellis.dev/relays': digest(relays) }),
     ...(metrics && { [METRICS_PATH_ANNOTATION]: metrics.path }),
   }
@@ -94,7 +98,7 @@ function claims(
   if (!storage) return {}
   const { size, className, whenScaled } = storage
   return {
-    // Suspending scales to zero and must keep the data; a group that shrinks loses that of the removed nodes.
+    // Suspending scales to zero and must keep the data. A group that shrinks follows `whenScaled`.
     persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete', whenScaled: suspend ? 'Retain' : whenScaled },
     volumeClaimTemplates: [
       {
@@ -111,7 +115,7 @@ function claims(
   }
 }
 
-function podSpec(input: BuildInput, group: Group, workload: PodWorkload, pod: PodOptions): PodSpec {
+function podSpec(input: BuildInput, group: Group, workload: PodWorkload, pod: PodOptions): BasePodSpec {
   const { spec, expanded, settings, owner } = input
   const { nodes } = settings
   const { serviceAccountName } = pod
@@ -122,17 +126,18 @@ function podSpec(input: BuildInput, group: Group, workload: PodWorkload, pod: Po
   const initContainers = client ? [client.installer] : []
   const node = container(workload, nodes.imagePullPolicy, clientPortsOf(spec, group.spec), client?.container)
   const supervisor = supervisorEnvironment({ port: SUPERVISOR_PORT, stopTimeoutMs: longestStopMs(group) })
-  node.env!.push(...Object.entries(supervisor).map(([name, value]) => ({ name, value })))
+  node.env.push(...Object.entries(supervisor).map(([name, value]) => ({ name, value })))
   for (const mountPath of new Set(group.spec.client?.dataPaths))
-    if (!node.volumeMounts!.some(mount => mount.mountPath === mountPath))
-      node.volumeMounts!.push({ name: DATA_VOLUME, mountPath, subPath: HOST_FOLDER + mountPath.replaceAll('/', '=') })
+    if (!node.volumeMounts.some(mount => mount.mountPath === mountPath))
+      node.volumeMounts.push({ name: DATA_VOLUME, mountPath, subPath: HOST_FOLDER + mountPath.replaceAll('/', '=') })
   const mountsSetup = !group.spec.service && hasSetup(spec)
-  if (mountsSetup) node.volumeMounts!.push(setupMount)
+  if (mountsSetup) node.volumeMounts.push(setupMount)
   return {
-    // The pod's first process then reaps the orphans of a node that was killed.
+    // With a shared namespace, the pod's first process reaps the orphans of a node that was killed.
     shareProcessNamespace: true,
     automountServiceAccountToken: false,
-    // Under its old name too: the API server would copy it there, and back when it is removed.
+    // The deprecated `serviceAccount` is set too. Otherwise the API server would fill it in, and restore the name from
+    // it after a removal.
     ...(serviceAccountName && { serviceAccountName, serviceAccount: serviceAccountName }),
     enableServiceLinks: false,
     terminationGracePeriodSeconds: GRACE_SECONDS + Math.ceil(longestStopMs(group) / 1_000),
@@ -169,21 +174,21 @@ function podSpec(input: BuildInput, group: Group, workload: PodWorkload, pod: Po
 
 /** Turns the pod of a client into one that only observes a selected pod, with the sidecar of the node image. */
 function asObserver(
-  { initContainers: _, containers, volumes, ...pod }: PodSpec,
+  { initContainers: _, containers, volumes, ...pod }: BasePodSpec,
   { spec, settings }: BuildInput,
 ): PodSpec {
-  const { livenessProbe: _unsupervised, ...node } = containers[0]!
+  const { livenessProbe: _unsupervised, ...node } = containers[0]
   const observer = {
     ...node,
     image: settings.nodes.image,
     command: ['/usr/local/bin/node', ...flagsOf(spec), `/app/${bundleOf(spec)}.js`],
     args: ['--observe', `${CONFIG_DIR}/${ADMIN_TOKEN}`, String(ports.http), String(ports.admin)],
-    env: node.env!.filter(({ name }) => !name.startsWith('TRELLIS_')),
-    ports: node.ports!.filter(({ name }) => name === 'http' || name === 'admin'),
+    env: node.env.filter(({ name }) => !name.startsWith('TRELLIS_')),
+    ports: node.ports.filter(({ name }) => name === 'http' || name === 'admin'),
     volumeMounts: [{ name: ADMIN_VOLUME, mountPath: CONFIG_DIR, readOnly: true }],
     startupProbe: { tcpSocket: { port: 'admin' }, periodSeconds: 1, failureThreshold: 1_000_000 },
   }
-  return { ...pod, containers: [observer], volumes: volumes!.filter(({ name }) => name === ADMIN_VOLUME) }
+  return { ...pod, containers: [observer], volumes: volumes.filter(({ name }) => name === ADMIN_VOLUME) }
 }
 
 function container(
@@ -191,7 +196,7 @@ function container(
   imagePullPolicy: string,
   ofClient: PodClientPorts,
   client?: PodSidecar['container'],
-): PodSpec['containers'][number] {
+): NodeContainer {
   // Kubernetes updates a mounted directory while the pod runs, but not a single mounted file. Nodes read the roster again.
   const shared = `${CONFIG_DIR}/testnet`
   // Every pod sees only its own files of the group's ConfigMap and Secret.
@@ -228,12 +233,13 @@ function container(
       ...(client?.volumeMounts ?? []),
     ],
     resources: { requests: { ...resources.requests }, limits: { ...resources.limits } },
-    // Puts the last log lines of a crash into the pod's status, from which the condition quotes them.
+    // This puts the last log lines of a crash into the pod's status, from which the Testnet's condition quotes them.
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext: withoutRights,
-    // It only shows when the node first answers. It must not end the container, because a fault may keep the node down.
+    // This probe only shows when the node first answers. It must never end the container, because a fault may keep the
+    // node down.
     startupProbe: { ...probe('/healthz'), periodSeconds: 1, failureThreshold: 1_000_000 },
-    // A node that hangs is left alone, as on one machine.
+    // This probe asks the node supervisor, so a node that hangs is left alone, as on one machine.
     livenessProbe: { ...probe('/healthz', SUPERVISOR_PORT), periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 },
     readinessProbe: { ...probe('/readyz'), periodSeconds: 2, timeoutSeconds: 2, failureThreshold: 3 },
   }

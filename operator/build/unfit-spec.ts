@@ -1,4 +1,4 @@
-// What a valid Testnet may ask for and this operator still refuses, because it depends on the chart's values or on the client.
+// Finds what this operator must refuse in a valid Testnet, because it depends on the chart's values or on the client.
 import { checkShipped } from '../../api/check/clients/scripts.ts'
 import type { RuleViolation } from '../../api/parsing/errors.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
@@ -8,6 +8,7 @@ import { exposedEndpoints } from './expose.ts'
 
 type Spec = Testnet['spec']
 
+/** Returns the violations of the chart's limits, and the problems of `expose` and of the scripts. */
 export const checkFit = (spec: Spec, settings: OperatorConfig): RuleViolation[] => [
   ...checkChartLimits(spec, settings.limits),
   ...checkEndpoints(spec),

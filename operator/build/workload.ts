@@ -1,5 +1,6 @@
-// Image, resources and storage of a group's pods: from the group, else from the testnet, else from the client that it runs or the
-// operator's configuration.
+// Chooses the image, resources and storage of a group's pods. The group's own settings win over those of the testnet,
+// and those win over the defaults of the client and the operator.
+
 import {
   completeResources,
   mergeResources,
@@ -8,6 +9,7 @@ import {
   type Storage,
 } from '../../api/cluster/pod-settings.ts'
 import type { Testnet, TestnetGroup } from '../../api/testnet/testnet.ts'
+import { required } from '../../foundation/required.ts'
 import { groupImage } from '../../testnet/containers/images.ts'
 import type { OperatorConfig } from '../config.ts'
 
@@ -19,7 +21,7 @@ export interface PodWorkload {
 }
 
 export const podWorkloadOf = (spec: Testnet['spec'], group: TestnetGroup, { nodes }: OperatorConfig): PodWorkload => ({
-  image: groupImage(spec, group, nodes.image)!,
+  image: required(groupImage(spec, group, nodes.image), 'the image of group', group.name),
   resources: completeResources(mergeResources(spec.defaults, group), nodes.resources),
   storage: storageOf(spec, group),
 })

@@ -6,8 +6,9 @@ import type { NetworkPolicy } from '../runtime/resource.ts'
 import { COMMAND_PORT, commandLabels, runnerLabels } from './names.ts'
 
 /**
- * Lets commands reach the pods of their testnets and DNS, also where the namespace denies all egress. The policies of those pods
- * decide which ports are open. Of selected pods they reach only the API. Only their runner connects to them.
+ * Returns the policy for the pods of commands. They may reach DNS and the pods of their testnets, also where the
+ * namespace denies all egress. The testnets' own policies decide which ports are open. On a selected pod, commands
+ * reach only the API port. Only the runner may connect to them.
  */
 export const commandNetwork = (
   experiment: string,

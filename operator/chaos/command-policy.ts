@@ -1,5 +1,6 @@
-// Whether the author of an experiment was allowed to write its privileged fields. Only the API server knows the author, and
-// checks that by the chart's admission policy. So the operator accepts only experiments that are younger than the policy (ADR 31).
+// Decides whether the author of an experiment was allowed to write its privileged fields. Only the API server knows the
+// author, and it checks them with the chart's admission policy. So the operator accepts such fields only in experiments
+// that are younger than the policy (ADR 31).
 import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
 import { PRIVILEGED_SCRIPT_ANNOTATION } from '../../chaos/experiment/script.ts'
 import type { Api } from '../runtime/api.ts'
@@ -7,7 +8,10 @@ import { ApiError } from '../runtime/api-error.ts'
 import { type KubeObject, resource } from '../runtime/resource.ts'
 import type { ValidExperiment } from './stored-experiment.ts'
 
-/** An API server applies a new policy after about a second, and creation times have whole seconds. */
+/**
+ * A policy counts as enforced this long after its creation. An API server needs about a second to apply it, and
+ * creation times have only whole seconds.
+ */
 const POLICY_DELAY_MS = 5_000
 
 interface PolicyBinding extends KubeObject {
@@ -36,8 +40,8 @@ export async function enforcedSince(api: Api, name: string, signal: AbortSignal)
 }
 
 /**
- * Returns why the privileged fields of the experiment must not run; undefined when they may, or when it has none. `images`: those
- * that everyone may use.
+ * Returns why the privileged fields of the experiment must not run, or undefined if they may or there are none.
+ * `images` lists the images that everyone may use, and `since` is the result of `enforcedSince`.
  */
 export function whyNoCommands(
   experiment: ValidExperiment,
@@ -56,7 +60,9 @@ export function whyNoCommands(
 export const hasPrivilegedScript = ({ metadata }: KubeObject): boolean =>
   metadata.annotations?.[PRIVILEGED_SCRIPT_ANNOTATION] !== undefined
 
-/** Returns whether its script may use privileged fields, because the policy has checked all who wrote it. */
+/**
+ * Returns whether the experiment's script may use privileged fields, because the policy has checked all its authors.
+ */
 export const isScriptTrusted = (experiment: KubeObject, since: number | undefined): boolean =>
   hasPrivilegedScript(experiment) && since !== undefined && createdAt(experiment) >= since
 

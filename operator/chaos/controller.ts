@@ -1,4 +1,5 @@
-// The ChaosExperiment controller. A key is a testnet: all experiments on it are reconciled together.
+// The ChaosExperiment controller. The key in its queue names a testnet, because all experiments on one testnet are
+// reconciled together.
 
 import pLimit from 'p-limit'
 import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
@@ -34,16 +35,16 @@ import { checkStoredExperiment, experiments, type StoredExperiment } from './sto
 import { BY_OTHER_TESTNET } from './stores.ts'
 import type { ChaosWorld, ExperimentChanges } from './world.ts'
 
-/** Retry interval until the informers have listed. */
+/** A reconciliation is retried at this interval until the informers have listed their objects. */
 const NOT_SYNCED_MS = 1_000
-/** Testnets wait no longer for the list of experiments, because their definition may be missing. */
+/** Testnets wait at most this long for the list of experiments, because the CRD of experiments may be missing. */
 const LISTED_WITHIN_MS = 10_000
-/** Retry interval for refused objects, because quotas and roles may change. */
+/** Refused objects are retried at this interval, because quotas and roles may change. */
 const REFUSED_MS = 5_000
 const MAX_REFUSALS = 1_024
-/** An experiment that is forgotten is only cleaned up once more. */
+/** This many finished experiments are remembered. One that is forgotten is merely cleaned up once more. */
 const MAX_CLEANED = 65_536
-/** The longest journal has fewer ConfigMaps. */
+/** One page of this size lists all ConfigMaps of the longest journal. */
 const MAX_JOURNAL_PIECES = 512
 
 export interface ChaosControllerParts {
@@ -62,11 +63,11 @@ export class ChaosController {
   readonly memory = new WriteMemory()
   readonly #parts: ChaosControllerParts
   readonly #startedAt = performance.now()
-  /** The server's reasons by uid of the experiment. */
+  /** Why the API server refused an object of a run, by the uid of the experiment. */
   readonly #refusals = new RecentMap<string, string>(MAX_REFUSALS)
   /** The uids of the finished experiments whose runner's objects are deleted. */
   readonly #cleaned = new RecentMap<string, true>(MAX_CLEANED)
-  /** Linked testnets have different keys, and two of them must not start a run at the same moment. */
+  /** Linked testnets are reconciled one at a time. They have different keys, but must not start two runs at once. */
   readonly #inTurn = pLimit(1)
 
   constructor(parts: ChaosControllerParts) {
@@ -118,7 +119,7 @@ export class ChaosController {
     return after.length > 0 ? { requeueAfterMs: Math.min(...after) } : {}
   }
 
-  /** The experiment that runs on the testnet; `unknown` until the experiments have been listed. */
+  /** Returns the experiment that runs on the testnet, or `unknown` until the experiments have been listed. */
   experimentOn(key: string): ExperimentHold | 'unknown' | undefined {
     const isListed = this.#parts.stores.hasListed(nameOf(key).namespace ?? '')
     return isListed || performance.now() - this.#startedAt > LISTED_WITHIN_MS ? this.#runningOn(key) : 'unknown'
@@ -149,7 +150,7 @@ export class ChaosController {
     const isWaitingGate = (each: StoredExperiment): boolean =>
       !isOver(each) && !isRunning(each) && checkStoredExperiment(each).valid?.spec.testnetVersion !== undefined
     if (members.length === 0 || !experiments.some(isWaitingGate)) return undefined
-    const groups = checkStored(storedTestnet!).valid?.spec.groups
+    const groups = storedTestnet && checkStored(storedTestnet).valid?.spec.groups
     if (!groups) return undefined
     return await unfinishedRollout(
       this.#parts.api,
@@ -159,7 +160,7 @@ export class ChaosController {
     )
   }
 
-  /** Deletes what a runner that is gone has needed. Its journal stays unless the store of results has the record. */
+  /** Deletes the objects of a runner that is gone. Its journal stays, unless the store of results has the record. */
   async #cleanUp({ metadata, status }: StoredExperiment, signal: AbortSignal): Promise<void> {
     const { api, writer } = this.#parts
     const { namespace, name: experiment, uid: owner = '' } = metadata
@@ -167,7 +168,7 @@ export class ChaosController {
     const remove = async (resource: ApiResource<KubeObject>, found: KubeObject | undefined): Promise<void> => {
       if (!found?.metadata.ownerReferences?.some(({ uid }) => uid === owner)) return
       await writer.delete(resource, found.metadata, { uid: found.metadata.uid ?? '' }, signal).catch(error => {
-        // The object then goes with its experiment.
+        // If the deletion is refused, the object is deleted later together with its experiment.
         if (!isRefusal(error) && !isConflict(error)) throw error
       })
     }
@@ -182,7 +183,7 @@ export class ChaosController {
     this.#cleaned.set(owner, true)
   }
 
-  /** Gives pods their own image again, where a runner that replaced it is gone. */
+  /** Restores the original image of each pod whose image was replaced by a runner that is now gone. */
   async #restoreImages(key: string, signal: AbortSignal): Promise<void> {
     const { testnetStores, writer } = this.#parts
     const { namespace = '' } = nameOf(key)
@@ -201,7 +202,7 @@ export class ChaosController {
     }
   }
 
-  /** Returns the plan. If it gives up a run that has begun, the journal of that run may prove a failure instead. */
+  /** Returns the plan, with the status `Failed` if it gives up a run whose journal already proves a failure. */
   async #withProvedFailure(plan: ExperimentChanges, signal: AbortSignal): Promise<ExperimentChanges> {
     const { experiment } = plan
     if (plan.status?.phase !== 'Inconclusive' || !isRunning(experiment)) return plan
@@ -210,13 +211,13 @@ export class ChaosController {
     return { ...plan, status, notices: noticesOf(experiment, status) }
   }
 
-  /** Makes the writes of the plan. True when the server refused one. */
+  /** Makes the writes of the plan. Returns true if the API server refused one. */
   async #carryOut(plan: ExperimentChanges, signal: AbortSignal): Promise<boolean> {
     const { writer, recorder } = this.#parts
     const { experiment, status, create, remove, notices } = plan
     const { namespace, name, uid = '', resourceVersion } = experiment.metadata
     if (status) {
-      // With its version, because the runner may have written the verdict since.
+      // The write is conditional on the version, because the runner may have written the verdict in the meantime.
       const metadata = { namespace, name, uid, resourceVersion }
       const written = await ifFound(writer.applyStatus(experiments, { metadata, status }, signal))
       // The experiment was deleted in the meantime.
@@ -233,7 +234,7 @@ export class ChaosController {
     else this.#refusals.set(uid, refusal)
     for (const { resource, name, uid, atOnce } of remove) {
       try {
-        // Keeps the Job until its pods are gone, so that others can see that the network is still healing.
+        // Foreground deletion keeps the Job until its pods are gone, which shows that the network is still healing.
         const propagation = resource.plural === resources.jobs.plural && !atOnce ? 'Foreground' : 'Background'
         await writer.delete(resource, { namespace, name }, { uid, propagation }, signal)
       } catch (error) {

@@ -1,4 +1,4 @@
-// The longest time a run may take. Pure.
+// Computes the longest time that a run may take. Pure.
 
 import { readTimetable } from '../../api/cluster/status-texts.ts'
 import { milliseconds } from '../../api/values/units.ts'
@@ -17,28 +17,28 @@ const REPLACEMENT_MS = 120_000
 /** Allows for judging and storing the record. */
 const JUDGE_MS = 30_000
 
-/** The defaults of a testnet. */
+/** The pace of a testnet with default settings. */
 const USUAL_PACE: Pace = { blockIntervalMs: 1_000, checkpointInterval: 8 }
 
-/** Replacements of a runner that died. */
+/** A Job replaces a runner that dies at most this many times. */
 export const BACKOFF_LIMIT = 3
-/** A terminating runner may take so long to lift its faults. By then the leases of the others have expired. */
+/** A terminating runner has this long to lift its faults. By then, the leases of any remaining faults have expired. */
 export const GRACE_SECONDS = 30
 /** After this time a terminating runner counts as gone, because its machine may be lost. */
 export const GONE_WITHIN_MS = (GRACE_SECONDS + 15) * 1_000
-/** Time to wait for the runner's last status after the end of its Job, because the two are watched by separate streams. */
+/** After a Job has ended, the operator waits this long for the runner's last status, which comes by another watch. */
 export const LAST_WORD_MS = 5_000
 
-/** Returns the milliseconds from the start of its runner to its end. */
+/** Returns the longest time from the start of the runner to the end of the run, in milliseconds. */
 export function longestRun(experiment: Experiment, compiled: readonly CompiledFault[], pace: Pace): number {
   const { steadyMs, restMs } = runLength(experiment, compiled, pace)
   return START_MS + withSoakMs(experiment, steadyMs + restMs, pace) + JUDGE_MS + REPLACEMENT_MS
 }
 
 /**
- * The latest end of a run by what is known now, milliseconds since the epoch; undefined before it is planned. Until the
- * faults begin this is the absolute end, which includes the start of the runner. From then on it is the end of the faults
- * and of the wait for the heal, so that an overdue fault is noticed at once.
+ * Returns the latest end of a run in milliseconds since the epoch, or undefined before the run is planned. Until the
+ * faults begin, this is the absolute deadline, which includes the start of the runner. From then on it is the end of
+ * the faults plus the wait for the heal, so that an overdue fault is noticed promptly.
  */
 export function latestEnd(stored: StoredExperiment): number | undefined {
   const { plan, startedAt } = stored.status ?? {}
@@ -49,7 +49,7 @@ export function latestEnd(stored: StoredExperiment): number | undefined {
   const experiment = resolveExperiment(documentOf(valid))
   const healMs = plan.healWithin === undefined ? experiment.heal.withinMs : milliseconds(plan.healWithin)
   const faultsMs = Math.max(0, ...readTimetable(plan).map(({ until }) => milliseconds(until)))
-  // With the usual pace: a testnet with slow blocks is observed for longer, but then no fault is in force any more.
+  // The usual pace is enough here. A slower testnet is observed for longer, but no fault is in force by then.
   const restMs = faultsMs + healMs + settleMs(experiment, USUAL_PACE) + checksMs(experiment) + JUDGE_MS
   return Math.min(endsBy, Date.parse(startedAt) + restMs)
 }

@@ -11,56 +11,61 @@ import { experimentProgress } from './progress.ts'
 import { isOver, type OperatorStatus, storedStatus } from './run.ts'
 import type { StoredExperiment } from './stored-experiment.ts'
 
-/** The operator's fields; undefined when the stored ones are equal. `now`: milliseconds since the epoch. */
+/**
+ * Returns the operator's fields of the status, or undefined if they equal the stored ones. `now` is in milliseconds
+ * since the epoch.
+ */
 export function statusOf(
   experiment: StoredExperiment,
-  said: OperatorStatus,
+  nextStatus: OperatorStatus,
   now: number,
 ): ExperimentStatus | undefined {
   const { metadata, status = {} } = experiment
   const generation = metadata.generation ?? 0
-  const message = said.message && conditionMessage(said.message)
-  const cut: OperatorStatus = { ...said, plan: keptPlan(said), ...(message !== undefined && { message }) }
+  const message = nextStatus.message && conditionMessage(nextStatus.message)
+  const cut: OperatorStatus = { ...nextStatus, plan: keptPlan(nextStatus), ...(message !== undefined && { message }) }
   const conditions = conditionsOf(status, cut, experimentProgress(experiment, cut), generation, now)
-  const after: ExperimentStatus = { observedGeneration: generation, conditions, ...given(cut) }
+  const after: ExperimentStatus = { observedGeneration: generation, conditions, ...withoutUndefined(cut) }
   const { observedGeneration, conditions: before } = status
-  const stored = given(storedStatus(experiment))
+  const stored = withoutUndefined(storedStatus(experiment))
   return digest(after) === digest({ observedGeneration, conditions: before, ...stored }) ? undefined : after
 }
 
-/** Returns the plan. Once the run is over, it lacks the copies of the testnets, which would fill screens of `kubectl describe`. */
-function keptPlan(said: OperatorStatus): OperatorStatus['plan'] {
-  if (!said.plan || !isOver({ status: said })) return said.plan
-  const { testnet: _, others, ...rest } = said.plan
+/**
+ * Returns the plan to store. Once the run is over, it drops the copies of the testnets, which would fill screens of
+ * `kubectl describe`.
+ */
+function keptPlan(nextStatus: OperatorStatus): OperatorStatus['plan'] {
+  if (!nextStatus.plan || !isOver({ status: nextStatus })) return nextStatus.plan
+  const { testnet: _, others, ...rest } = nextStatus.plan
   return { ...rest, ...(others && { others: others.map(({ name, uid }) => ({ name, uid })) }) }
 }
 
-/** Returns the status without undefined fields. */
-const given = (said: OperatorStatus): OperatorStatus =>
-  Object.fromEntries(Object.entries(said).filter(([, value]) => value !== undefined)) as OperatorStatus
+const withoutUndefined = (nextStatus: OperatorStatus): OperatorStatus =>
+  Object.fromEntries(Object.entries(nextStatus).filter(([, value]) => value !== undefined)) as OperatorStatus
 
 function conditionsOf(
   status: ExperimentStatus,
-  said: OperatorStatus,
+  nextStatus: OperatorStatus,
   progress: ObjectProgress,
   observedGeneration: number,
   now: number,
 ): Condition[] {
-  const over = isOver({ status: said })
-  const reason = said.reason || said.phase || 'Pending'
-  const message = said.message ?? ''
+  const over = isOver({ status: nextStatus })
+  const reason = nextStatus.reason || nextStatus.phase || 'Pending'
+  const message = nextStatus.message ?? ''
   const verdicts: Record<(typeof experimentConditions)[number], ConditionContent> = {
     Accepted:
-      said.plan || (said.runs && said.reason !== 'Invalid')
+      nextStatus.plan || (nextStatus.runs && nextStatus.reason !== 'Invalid')
         ? { status: 'True', reason: 'Planned', message: '' }
-        : { status: over || said.reason === 'Invalid' ? 'False' : 'Unknown', reason, message },
-    // While it runs the message changes with every step, so the condition has only the phase.
+        : { status: over || nextStatus.reason === 'Invalid' ? 'False' : 'Unknown', reason, message },
+    // During a run the message changes with every step, so the condition has only the phase.
     Complete: over
       ? { status: 'True', reason, message }
-      : { status: 'False', reason: said.phase ?? 'Pending', message: '' },
+      : { status: 'False', reason: nextStatus.phase ?? 'Pending', message: '' },
     Passed: over
-      ? { status: said.phase === 'Passed' ? 'True' : 'False', reason, message }
-      : { status: 'Unknown', reason: said.phase ?? 'Pending', message: '' },
+      ? { status: nextStatus.phase === 'Passed' ? 'True' : 'False', reason, message }
+      : { status: 'Unknown', reason: nextStatus.phase ?? 'Pending', message: '' },
     Ready: {
       status: progress.state === 'Done' ? 'True' : 'False',
       reason: progress.reason,
@@ -74,7 +79,7 @@ function conditionsOf(
   return [...conditions, ...progressConditions(progress, observedGeneration, since)]
 }
 
-/** The events for the change of the status. */
+/** Returns the Kubernetes events for this change of the status. */
 export function noticesOf({ status: before = {} }: StoredExperiment, after: ExperimentStatus | undefined): Notice[] {
   if (!after) return []
   const note = after.message ?? ''

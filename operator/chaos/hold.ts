@@ -1,4 +1,4 @@
-// Which testnet a running experiment keeps unchanged.
+// A running experiment *holds* its testnets: changes to their specs wait until the run is over.
 import { experimentStatusSchema } from '../../api/cluster/status.ts'
 import { withReadableStatus } from '../stored-document.ts'
 import type { ExperimentHold } from '../testnet/world.ts'

@@ -1,5 +1,5 @@
-// Judges the journal of a run that no runner could finish, so that a failure which it proves stands. Anybody in the
-// namespace can write that journal, so it is read in a thread with limits on its memory and its time.
+// Judges the journal of a run that no runner could finish, so that a failure which the journal proves is still
+// reported. Anybody in the namespace can write that journal, so it is read in a thread with limits on memory and time.
 import { once } from 'node:events'
 import { extname, join } from 'node:path'
 import { Worker } from 'node:worker_threads'
@@ -11,12 +11,15 @@ import { ApiError, ConnectionError, ifFound } from '../runtime/api-error.ts'
 import type { OperatorStatus } from './run.ts'
 import type { StoredExperiment } from './stored-experiment.ts'
 
-/** The chart gives the operator 512 MiB. */
+/** The thread must fit into the 512 MiB that the chart gives the whole operator. */
 const resourceLimits = { maxOldGenerationSizeMb: 192, maxYoungGenerationSizeMb: 16 }
 const JUDGE_WITHIN_MS = 20_000
 const inTurn = pLimit(1)
 
-/** Returns the inconclusive `end`, or in its place the failure in the journal. @throws ApiError, ConnectionError */
+/**
+ * Returns a failed status if the journal proves a failure, and otherwise the inconclusive status `end`.
+ * @throws ApiError, ConnectionError
+ */
 export async function judgeLostRun(
   api: Api,
   experiment: StoredExperiment,

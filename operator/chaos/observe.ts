@@ -1,4 +1,4 @@
-// Makes a world from the stores and from the recent writes of this process. Reads caches only; sends no requests.
+// Collects a `ChaosWorld` from the informer stores and the recent writes of this process. It sends no requests.
 
 import { experimentStatusSchema } from '../../api/cluster/status.ts'
 import { BY_TESTNET, type InformerSet } from '../runtime/informers/informer-set.ts'
@@ -13,18 +13,19 @@ import { experiments, type StoredExperiment } from './stored-experiment.ts'
 import { experimentKey } from './stores.ts'
 import type { ChaosWorld } from './world.ts'
 
-/** A plan gets at most so many warnings, the newest. */
+/** The planner gets only this many warnings, the newest ones. */
 const MAX_WARNINGS = 64
 
 export interface ChaosSources {
   readonly stores: InformerSet
   readonly memory: WriteMemory
   readonly testnet: StoredTestnet | undefined
-  /** Warnings of the namespace. */
+  /** The warning events of the namespace. */
   readonly events: readonly Event[]
   readonly refusals: Pick<ReadonlyMap<string, string>, 'get'>
 }
 
+/** Returns the world of the experiments on one testnet. */
 export function observeChaos(
   { namespace, testnet }: Pick<ChaosWorld, 'namespace' | 'testnet'>,
   { stores, memory, testnet: storedTestnet, events, refusals }: ChaosSources,
@@ -33,7 +34,7 @@ export function observeChaos(
   const known = <T extends KubeObject>(resource: ApiResource<T>, ofTarget: (object: T) => boolean): T[] => {
     const store: ReadStore<T> | undefined = stores.of(resource, namespace)
     const stored = new Map((store?.by(BY_TESTNET, key) ?? []).map(object => [object.metadata.name, object]))
-    // Created recently, and not in the store yet.
+    // An object that was created recently may not be in the store yet.
     for (const written of memory.all(resource as unknown as ApiResource, namespace) as T[])
       if (ofTarget(written) && !stored.has(written.metadata.name)) stored.set(written.metadata.name, written)
     return [...stored.values()].map(object => memory.newest(resource, object.metadata, object) ?? object)

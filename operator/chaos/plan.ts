@@ -17,7 +17,7 @@ type Settings = Required<Pick<OperatorConfig, 'runner'>> & Partial<Pick<Operator
 
 const usualLimits = chartLimitsSchema.parse({})
 
-/** `now`: milliseconds since the epoch. */
+/** Returns the writes for all experiments of the testnet. `now` is in milliseconds since the epoch. */
 export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: Settings, now: number): ChaosPlan {
   const inOrder = [...world.experiments].sort(byAge)
   const seriesByUid = new Map<string, { series: StoredExperiment; runs: StoredExperiment[] }>()
@@ -26,7 +26,7 @@ export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: S
     seriesByUid.get(run.metadata.ownerReferences?.find(({ controller }) => controller)?.uid ?? '')
   for (const run of inOrder) seriesOf(run)?.runs.push(run)
 
-  // The experiment that occupies the testnet: one that runs, or the first that waits.
+  // The holder is the experiment that occupies the testnet: the one that runs, or else the oldest that waits.
   const { linked = [] } = world
   let holder = [...inOrder, ...linked.flatMap(other => other.experiments)].find(isRunning)?.metadata.name
   const leaving = [world, ...linked].map(each => leftover(each, now)).find(Boolean)
@@ -35,7 +35,7 @@ export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: S
   for (const experiment of inOrder) {
     const decision = decide(experiment)
     if (decision.requeueAfterMs !== undefined) times.push(decision.requeueAfterMs)
-    const status = statusOf(experiment, decision.said, now)
+    const status = statusOf(experiment, decision.nextStatus, now)
     plans.push({
       experiment,
       status,
@@ -54,7 +54,8 @@ export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: S
     if (!checked.valid) return invalid(experiment, checked.problems, now)
     const { valid } = checked
     const forbidden = whyNoCommands(valid, limits.experimentImages, world.policySince)
-    // A runner that exists may finish. A status proves nothing about the author, so it gets no runner and no run of a series.
+    // A runner that already exists may finish. But a status proves nothing about the author, so a forbidden experiment
+    // gets no new runner, and a forbidden series no new run.
     if (forbidden && (isSeries(valid) || !jobOf(valid, world)) && !valid.metadata.deletionTimestamp)
       return decideInvalid(valid, 'CommandsForbidden', forbidden, now)
     if (isSeries(valid)) {
@@ -66,7 +67,7 @@ export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: S
     const waits = !valid.metadata.deletionTimestamp
     const aborted = isAborted(seriesOf(valid)?.series)
     const decision = decideRun(valid, { world, runner, limits, now, aborted, busy: waits ? busy(valid) : undefined })
-    if (waits && !isOver({ status: decision.said })) holder ??= name
+    if (waits && !isOver({ status: decision.nextStatus })) holder ??= name
     return decision
   }
 
@@ -79,14 +80,14 @@ export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: S
         message: `${holder} uses testnet ${world.testnet}, and only one experiment can run at a time${fix}`,
       }
     }
-    // It lifts its faults and ends soon.
+    // The runner of a deleted experiment ends soon, so this is a reason to wait and never to refuse.
     return leaving === undefined
       ? undefined
       : { refuse: false, message: `the runner of ${leaving}, which was deleted, is still lifting its faults` }
   }
 }
 
-/** The name of a deleted experiment whose runner still lives, because that may still be lifting faults. */
+/** Returns the name of a deleted experiment whose runner is still alive, and may still be lifting faults. */
 function leftover({ experiments, jobs, pods }: ChaosWorld, now: number): string | undefined {
   const uids = new Set(experiments.map(({ metadata }) => metadata.uid))
   const known = new Set(
@@ -100,17 +101,19 @@ function leftover({ experiments, jobs, pods }: ChaosWorld, now: number): string 
   return stranger && (stranger.metadata.labels?.[EXPERIMENT_LABEL] ?? stranger.metadata.name)
 }
 
-/** A pod that has been terminating for too long counts as gone: its machine is lost. */
+/**
+ * Returns whether the pod may still run. One that has been terminating for too long is taken to be on a lost machine.
+ */
 function isAlive({ metadata, status }: Pod, now: number): boolean {
   if (status?.phase === 'Succeeded' || status?.phase === 'Failed') return false
   return metadata.deletionTimestamp === undefined || now - Date.parse(metadata.deletionTimestamp) < GONE_WITHIN_MS
 }
 
 function invalid(experiment: StoredExperiment, problems: readonly string[], now: number): Decision {
-  const said = storedStatus(experiment)
-  // An experiment that runs already was valid for the operator that started it.
+  const nextStatus = storedStatus(experiment)
+  // An experiment that is already running was valid for the operator that started it, so it may finish.
   if (isOver(experiment) || isRunning(experiment) || experiment.metadata.deletionTimestamp)
-    return { said, create: [], remove: [] }
+    return { nextStatus, create: [], remove: [] }
   const message = `this operator does not understand the spec: ${problems.join('; ')}`
   return decideInvalid(experiment, 'Invalid', message, now)
 }

@@ -16,11 +16,11 @@ import type { StoredExperiment, ValidExperiment } from './stored-experiment.ts'
 import { planOf, standingOfAll, type TestnetStanding, unlinkedName, whyNot } from './validate.ts'
 import type { ChaosWorld, Removal } from './world.ts'
 
-/** Reconciliation interval while the decision depends on the clock. */
+/** A run is reconciled at this interval while the decision depends on the clock. */
 const REQUEUE_MS = 2_000
 /** How long the Job of a finished run is kept. Without a record, the log of its pod may be all that explains the run. */
 const JOB_KEPT_MS = { withRecord: 60_000, without: 3_600_000 }
-/** Longest wait for a testnet that is neither provisioned nor stalled, for example because of a quota. */
+/** A run waits at most this long for a testnet that is neither provisioned nor stalled, for example at a quota. */
 const PROVISIONED_WITHIN = '1h'
 
 /** The operator's part of the status, without the conditions, which follow from it. */
@@ -30,10 +30,10 @@ export type OperatorStatus = Pick<
 >
 
 export interface Decision {
-  readonly said: OperatorStatus
+  readonly nextStatus: OperatorStatus
   readonly create: readonly WantedObject[]
   readonly remove: readonly Removal[]
-  /** Events beside those for changes of the status. */
+  /** Events to record in addition to those for the change of the status. */
   readonly notices?: readonly Notice[] | undefined
   readonly requeueAfterMs?: number | undefined
 }
@@ -42,27 +42,29 @@ export interface RunContext {
   readonly world: ChaosWorld
   readonly runner: RunnerConfig
   readonly limits: ChartLimits
-  /** Why it cannot start; undefined when it can. `refuse`: it ends instead of waiting. */
+  /** Why the run cannot start now, or undefined if it can. With `refuse`, it ends instead of waiting. */
   readonly busy: { readonly message: string; readonly refuse: boolean } | undefined
-  /** Its series was aborted. */
+  /** Whether the series of this run was aborted. */
   readonly aborted: boolean
   /** Milliseconds since the epoch. */
   readonly now: number
 }
 
+/** Returns whether the experiment has reached a final phase. */
 export const isOver = ({ status }: { readonly status?: ExperimentStatus | undefined }): boolean =>
   endPhases.some(phase => phase === status?.phase)
 
-/** It was started, and is not over. */
+/** Returns whether the experiment has been started and is not over. */
 export const isRunning = (experiment: { readonly status?: ExperimentStatus | undefined }): boolean =>
   experiment.status?.plan !== undefined && !isOver(experiment)
 
-/** The operator's part of the stored status. */
+/** Returns the operator's part of the stored status. */
 export const storedStatus = ({ status = {} }: { readonly status?: ExperimentStatus | undefined }): OperatorStatus => {
   const { phase, reason, message, endedAt, waitingSince, plan, runs, cause, verdict } = status
   return { phase, reason, message, endedAt, waitingSince, plan, runs, cause, verdict }
 }
 
+/** Returns the status of an experiment that ends at `now`, in milliseconds since the epoch. */
 export const ended = (
   before: OperatorStatus,
   phase: EndPhase,
@@ -77,6 +79,7 @@ export const ended = (
   endedAt: new Date(now).toISOString(),
 })
 
+/** Returns the status of an experiment that waits for this reason. */
 export const pending = (before: OperatorStatus, reason: string, message: string): OperatorStatus => ({
   ...before,
   phase: 'Pending',
@@ -84,15 +87,16 @@ export const pending = (before: OperatorStatus, reason: string, message: string)
   message,
 })
 
+/** Returns the next status of a single run, and the objects to create and remove for it. */
 export function decideRun(experiment: ValidExperiment, context: RunContext): Decision {
   const { now, aborted } = context
-  const said = storedStatus(experiment)
+  const nextStatus = storedStatus(experiment)
   const job = jobOf(experiment, context.world)
-  if (experiment.metadata.deletionTimestamp) return nothing(said)
-  if (experiment.spec.abort || aborted) return decideAbort(said, job, now)
-  if (said.plan) return decideRunning(experiment, said.plan, job, context)
+  if (experiment.metadata.deletionTimestamp) return statusOnly(nextStatus)
+  if (experiment.spec.abort || aborted) return decideAbort(nextStatus, job, now)
+  if (nextStatus.plan) return decideRunning(experiment, nextStatus.plan, job, context)
   const decision = decideWaiting(experiment, context)
-  // A change of another testnet, or of its experiments, does not reconcile this one.
+  // The run must poll, because a change of another testnet or of its experiments does not reconcile this one.
   return context.world.linked || unlinkedName(experiment, context.world)
     ? { ...decision, requeueAfterMs: REQUEUE_MS }
     : decision
@@ -102,46 +106,52 @@ export function decideRun(experiment: ValidExperiment, context: RunContext): Dec
 const endedWithoutRunner: typeof ended = (before, phase, reason, message, now) =>
   ended(before, phase, reason, `${message}; no report or logs were kept`, now)
 
-/** Deletes the runner of an experiment that is over: a while after its end, or when it does not end by itself. */
+/**
+ * Decides about an experiment that is over. Its Job is deleted a while after it has ended, or if it does not end by
+ * itself.
+ */
 export function afterwards(experiment: StoredExperiment, world: ChaosWorld, now: number): Decision {
-  const said = storedStatus(experiment)
+  const nextStatus = storedStatus(experiment)
   const job = jobOf(experiment, world)
-  if (!job || job.metadata.deletionTimestamp) return nothing(said)
+  if (!job || job.metadata.deletionTimestamp) return statusOnly(nextStatus)
   const keptMs = endOfJob(job) ? JOB_KEPT_MS[experiment.status?.record ? 'withRecord' : 'without'] : GONE_WITHIN_MS
-  const since = now - (Date.parse(said.endedAt ?? '') || 0)
+  const since = now - (Date.parse(nextStatus.endedAt ?? '') || 0)
   return since > keptMs
-    ? { ...nothing(said), remove: [removal(resources.jobs, job)] }
-    : { ...nothing(said), requeueAfterMs: keptMs - since + 1 }
+    ? { ...statusOnly(nextStatus), remove: [removal(resources.jobs, job)] }
+    : { ...statusOnly(nextStatus), requeueAfterMs: keptMs - since + 1 }
 }
 
-/** Deletes the Job, so that the runner lifts its faults and reports the end. Waits for that until GONE_WITHIN_MS. */
-function decideAbort(said: OperatorStatus, job: Job | undefined, now: number): Decision {
-  if (!said.plan) return nothing(ended(said, 'Aborted', 'Aborted', 'aborted before it began', now))
+/**
+ * Deletes the Job, so that the runner lifts its faults and reports the end. It waits GONE_WITHIN_MS for that report.
+ */
+function decideAbort(nextStatus: OperatorStatus, job: Job | undefined, now: number): Decision {
+  if (!nextStatus.plan) return statusOnly(ended(nextStatus, 'Aborted', 'Aborted', 'aborted before it began', now))
   const end = job && endOfJob(job)
-  if (end && now - end.at < LAST_WORD_MS) return { ...nothing(said), requeueAfterMs: LAST_WORD_MS }
-  if (!job || end) return nothing(endedWithoutRunner(said, 'Aborted', 'Aborted', 'aborted', now))
+  if (end && now - end.at < LAST_WORD_MS) return { ...statusOnly(nextStatus), requeueAfterMs: LAST_WORD_MS }
+  if (!job || end) return statusOnly(endedWithoutRunner(nextStatus, 'Aborted', 'Aborted', 'aborted', now))
   const since = job.metadata.deletionTimestamp
   if (since === undefined)
-    return { ...nothing(said), remove: [removal(resources.jobs, job)], requeueAfterMs: REQUEUE_MS }
-  if (now - Date.parse(since) < GONE_WITHIN_MS) return { ...nothing(said), requeueAfterMs: REQUEUE_MS }
+    return { ...statusOnly(nextStatus), remove: [removal(resources.jobs, job)], requeueAfterMs: REQUEUE_MS }
+  if (now - Date.parse(since) < GONE_WITHIN_MS) return { ...statusOnly(nextStatus), requeueAfterMs: REQUEUE_MS }
   const message = 'aborted; the runner did not end in time, so its faults ended when their leases expired'
-  return nothing(endedWithoutRunner(said, 'Aborted', 'RunnerLost', message, now))
+  return statusOnly(endedWithoutRunner(nextStatus, 'Aborted', 'RunnerLost', message, now))
 }
 
 function decideWaiting(experiment: ValidExperiment, { world, runner, limits, busy, now }: RunContext): Decision {
   const before = storedStatus(experiment)
   const standing = standingOfAll(experiment, world)
-  if (standing.is === 'stalled') return nothing(ended(before, 'Inconclusive', 'TestnetStalled', standing.message, now))
-  // The pods of the awaited release may allow what the present ones do not.
+  if (standing.is === 'stalled')
+    return statusOnly(ended(before, 'Inconclusive', 'TestnetStalled', standing.message, now))
+  // The run is not refused during a rollout, because the new pods may allow what the present ones do not.
   const awaitsRollout = world.rollout && experiment.spec.testnetVersion !== undefined
-  const never =
+  const refusal =
     standing.is === 'absent' || awaitsRollout
       ? undefined
       : whyNot(experiment, standing.testnet, standing.others, { hasAgents: runner.agentPort !== undefined })
-  if (never) return nothing(ended(before, 'Inconclusive', never.reason, never.message, now))
+  if (refusal) return statusOnly(ended(before, 'Inconclusive', refusal.reason, refusal.message, now))
   if (busy) {
-    if (busy.refuse) return nothing(ended(before, 'Inconclusive', 'Busy', busy.message, now))
-    return nothing({ ...pending(before, 'Queued', busy.message), waitingSince: undefined })
+    if (busy.refuse) return statusOnly(ended(before, 'Inconclusive', 'Busy', busy.message, now))
+    return statusOnly({ ...pending(before, 'Queued', busy.message), waitingSince: undefined })
   }
   if (standing.is === 'ready' && awaitsRollout) {
     const starting = { ...standing, is: 'starting', message: world.rollout } as const
@@ -151,7 +161,7 @@ function decideWaiting(experiment: ValidExperiment, { world, runner, limits, bus
     const plan = planOf(experiment, standing.testnet, now, standing.others)
     const message = 'the runner is starting'
     return {
-      ...nothing({ ...pending(before, 'RunnerStarting', message), plan }),
+      ...statusOnly({ ...pending(before, 'RunnerStarting', message), plan }),
       create: runnerObjects({
         experiment,
         plan,
@@ -168,7 +178,10 @@ function decideWaiting(experiment: ValidExperiment, { world, runner, limits, bus
 
 const specOf = ({ storedTestnet }: ChaosWorld) => storedTestnet && checkStored(storedTestnet).valid?.spec
 
-/** A Testnet may have left its limits since the run began. The runner then gets none of its options. */
+/**
+ * Returns the runner's options from the Testnet. If the Testnet has been changed to exceed the chart's limits since the
+ * run began, the runner gets none of its pod options.
+ */
 const allowedOf = (spec: ReturnType<typeof specOf>, runner: RunnerConfig, limits: ChartLimits) => ({
   pod: runnerPodOptions(spec && checkChartLimits(spec, limits).length === 0 ? spec : undefined, runner.pod),
   images: limits.experimentImages,
@@ -184,7 +197,7 @@ function waitForTestnet(
   const waitingSince = before.waitingSince ?? new Date(now).toISOString()
   const began = Date.parse(waitingSince)
   const { within } = spec.steadyState
-  // Pulling images and rolling them out says nothing about the chain, so `within` counts from the end of that.
+  // Pulling images and rolling them out says nothing about the chain, so `within` counts only from then on.
   const [from, limit, source] =
     standing.is === 'starting'
       ? [began, PROVISIONED_WITHIN, 'the limit for starting its nodes']
@@ -192,11 +205,11 @@ function waitForTestnet(
   const leftMs = from + milliseconds(limit) - now
   const message = standing.message
   if (leftMs <= 0)
-    return nothing(
+    return statusOnly(
       ended(before, 'Inconclusive', 'NoSteadyState', `${message}; gave up after ${limit} (${source})`, now),
     )
   const reason = standing.is === 'absent' ? 'TestnetNotFound' : 'TestnetNotReady'
-  return { ...nothing({ ...pending(before, reason, message), waitingSince }), requeueAfterMs: leftMs + 1 }
+  return { ...statusOnly({ ...pending(before, reason, message), waitingSince }), requeueAfterMs: leftMs + 1 }
 }
 
 function decideRunning(
@@ -205,20 +218,22 @@ function decideRunning(
   job: Job | undefined,
   { world, runner, limits, now }: RunContext,
 ): Decision {
-  const said = storedStatus(experiment)
+  const nextStatus = storedStatus(experiment)
   const endsBy = Date.parse(plan.endsBy)
   const inconclusive = (reason: string, message: string) =>
-    endedWithoutRunner(said, 'Inconclusive', reason, message, now)
+    endedWithoutRunner(nextStatus, 'Inconclusive', reason, message, now)
   const late = `the run did not end by its deadline, ${plan.endsBy}`
   if (!job) {
-    if (now >= endsBy) return nothing(inconclusive('DeadlineExceeded', late))
+    if (now >= endsBy) return statusOnly(inconclusive('DeadlineExceeded', late))
     if (!world.storedTestnet)
-      return nothing(inconclusive('TestnetGone', `Testnet ${world.testnet} was deleted while the experiment ran`))
+      return statusOnly(inconclusive('TestnetGone', `Testnet ${world.testnet} was deleted while the experiment ran`))
     const spec = specOf(world)
     const refused = world.refusals.get(experiment.metadata.uid ?? '')
     return {
-      ...nothing(
-        refused === undefined ? said : pending(said, 'RunnerRefused', withRunnerPlace(refused, spec, runner.pod)),
+      ...statusOnly(
+        refused === undefined
+          ? nextStatus
+          : pending(nextStatus, 'RunnerRefused', withRunnerPlace(refused, spec, runner.pod)),
       ),
       create: runnerObjects({
         experiment,
@@ -232,40 +247,42 @@ function decideRunning(
     }
   }
   // The Job was deleted. Once it is gone, another one is created if there is time, and judges the journal.
-  if (job.metadata.deletionTimestamp) return { ...nothing(said), requeueAfterMs: REQUEUE_MS }
+  if (job.metadata.deletionTimestamp) return { ...statusOnly(nextStatus), requeueAfterMs: REQUEUE_MS }
   const end = endOfJob(job)
   if (end) {
-    if (now - end.at < LAST_WORD_MS) return { ...nothing(said), requeueAfterMs: LAST_WORD_MS }
+    if (now - end.at < LAST_WORD_MS) return { ...statusOnly(nextStatus), requeueAfterMs: LAST_WORD_MS }
     const words = whyEnded(job, world.pods)
     const last = words === undefined ? '' : `; its last log line: ${words}`
-    if (end.reason === 'DeadlineExceeded') return nothing(inconclusive('DeadlineExceeded', `${late}${last}`))
-    return nothing(
+    if (end.reason === 'DeadlineExceeded') return statusOnly(inconclusive('DeadlineExceeded', `${late}${last}`))
+    return statusOnly(
       end.failed
         ? inconclusive('RunnerFailed', `the runner and its replacements died${last}`)
         : inconclusive('RunnerSilent', `the runner ended without a verdict${last}`),
     )
   }
-  // Until a runner has reported there are no faults to lift. It may be unable to start, which only its Job's retries find out.
-  if (said.phase !== 'Pending' && now < endsBy && diedAtWork(job, world.pods, now)) {
+  // A runner that has not reported yet has no faults to lift, and may be unable to start at all. The retries of its Job
+  // handle that case.
+  if (nextStatus.phase !== 'Pending' && now < endsBy && diedAtWork(job, world.pods, now)) {
     const words = whyEnded(job, world.pods)
     const note = `its runner died and is replaced immediately${words === undefined ? '' : `; its last log line: ${words}`}`
     return {
-      ...nothing(said),
+      ...statusOnly(nextStatus),
       remove: [{ ...removal(resources.jobs, job), atOnce: true }],
       notices: [{ type: 'Warning', reason: 'RunnerReplaced', note }],
       requeueAfterMs: REQUEUE_MS,
     }
   }
   if (now > endsBy + GONE_WITHIN_MS)
-    return { ...nothing(inconclusive('DeadlineExceeded', late)), remove: [removal(resources.jobs, job)] }
+    return { ...statusOnly(inconclusive('DeadlineExceeded', late)), remove: [removal(resources.jobs, job)] }
   const leftMs = endsBy + GONE_WITHIN_MS - now + 1
-  if (said.phase !== 'Pending') return { ...nothing(said), requeueAfterMs: leftMs }
+  if (nextStatus.phase !== 'Pending') return { ...statusOnly(nextStatus), requeueAfterMs: leftMs }
   const why = whyNotStarted(job, world.pods, world.warnings)
   const message = why.reason === 'RunnerRefused' ? withRunnerPlace(why.message, specOf(world), runner.pod) : why.message
-  return { ...nothing(pending(said, why.reason, message)), requeueAfterMs: REQUEUE_MS }
+  return { ...statusOnly(pending(nextStatus, why.reason, message)), requeueAfterMs: REQUEUE_MS }
 }
 
-const nothing = (said: OperatorStatus): Decision => ({ said, create: [], remove: [] })
+/** Returns a decision that neither creates nor removes an object. */
+const statusOnly = (nextStatus: OperatorStatus): Decision => ({ nextStatus, create: [], remove: [] })
 
 export const removal = (resource: ApiResource, { metadata }: KubeObject): Removal => ({
   resource,
@@ -273,10 +290,11 @@ export const removal = (resource: ApiResource, { metadata }: KubeObject): Remova
   uid: metadata.uid ?? '',
 })
 
+/** Returns the Job that the experiment owns, or undefined if it has none. */
 export const jobOf = ({ metadata }: StoredExperiment, { jobs }: ChaosWorld): Job | undefined =>
   jobs.find(job => job.metadata.ownerReferences?.some(({ uid }) => uid === metadata.uid))
 
-/** When and how it ended; undefined while it runs. */
+/** Returns when and how the Job ended, or undefined while it runs. */
 function endOfJob({ status }: Job): { at: number; failed: boolean; reason: string } | undefined {
   const end = status?.conditions?.find(
     ({ type, status }) => (type === 'Complete' || type === 'Failed') && status === 'True',

@@ -1,4 +1,5 @@
-// The objects of a run, in the order in which they are created: the rights before the runner. Pure.
+// Builds the objects of a run in the order in which they are created, so that the runner's rights exist before its Job.
+// Pure.
 
 import type { PodOptions } from '../../api/cluster/pod-options.ts'
 import type { ExperimentStatus } from '../../api/cluster/status.ts'
@@ -41,17 +42,20 @@ export interface RunnerInput {
   readonly experiment: ValidExperiment
   readonly plan: NonNullable<ExperimentStatus['plan']>
   readonly runner: RunnerConfig
-  /** The options of the chart and the testnet together. */
+  /** The merged pod options of the chart and the Testnet. */
   readonly pod: PodOptions
   readonly groups?: readonly TestnetGroup[] | undefined
   /** The patterns of the images that a script may give nodes. */
   readonly images?: readonly string[]
   /** Since when the admission policy checks the authors of experiments. */
   readonly policySince?: number | undefined
-  /** Milliseconds since the epoch. Needed because a Job's deadline is relative to its start. */
+  /**
+   * The present time in milliseconds since the epoch. It is needed because a Job's deadline is relative to its start.
+   */
   readonly now: number
 }
 
+/** Returns the network policies, the account, the role bindings and the Job of a run. */
 export function runnerObjects(input: RunnerInput): WantedObject[] {
   const { experiment, runner } = input
   const forCommands =
@@ -91,8 +95,9 @@ function metadata({ experiment }: RunnerInput) {
 }
 
 /**
- * Lets the runner reach the API server, nodes, net agents and the store of results where the namespace denies all egress. No selector matches the API
- * server, and its port differs between clusters.
+ * Lets the runner reach the API server, the nodes, the net agents and the store of results, also where the namespace
+ * denies all egress. It allows all egress, because no selector matches the API server, whose port differs between
+ * clusters.
  */
 const networkPolicy = (input: RunnerInput): NetworkPolicy => ({
   metadata: metadata(input),
@@ -110,7 +115,10 @@ const serviceAccount = (input: RunnerInput): ServiceAccount => ({
   automountServiceAccountToken: false,
 })
 
-/** Only the chart can name it, never a Testnet: the account gets the rights of a runner. */
+/**
+ * Returns the runner's service account. Only the chart may name one, never a Testnet, because the account gets the
+ * rights of a runner.
+ */
 const accountName = ({ experiment, runner }: RunnerInput): string =>
   runner.pod?.serviceAccountName ?? runnerObject(experiment.metadata.name)
 
@@ -175,7 +183,7 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
       seccompProfile: { type: 'RuntimeDefault' },
     },
     ...placed,
-    // Ours first, because Kubernetes takes the first that matches a taint.
+    // Our tolerations come first, because Kubernetes takes the first one that matches a taint.
     tolerations: [
       ...UNREACHABLE.map(key => ({
         key,
@@ -190,7 +198,7 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
         name: 'runner',
         image: runner.image,
         imagePullPolicy: runner.imagePullPolicy,
-        // The image's default command is the operator; the runner is another program in it.
+        // The runner is a second program in the operator's image, so the default command must be replaced.
         command: ['/usr/local/bin/node', '/app/runner.js'],
         args: [
           '--namespace',
@@ -223,7 +231,7 @@ function podSpec(input: RunnerInput): NonNullable<NonNullable<Job['spec']>['temp
           ...agents.mounts,
         ],
         resources: { requests: { ...runner.resources.requests }, limits: { ...runner.resources.limits } },
-        // Puts the last log lines into the pod's status, from which the experiment's status quotes them.
+        // This puts the last log lines into the pod's status, from which the experiment's status quotes them.
         terminationMessagePolicy: 'FallbackToLogsOnError',
         securityContext: withoutRights,
       },

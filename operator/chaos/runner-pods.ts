@@ -11,7 +11,7 @@ const podsOf = ({ metadata }: Job, pods: readonly Pod[]): Pod[] =>
 
 const bornAt = ({ metadata }: Pod): string => metadata.creationTimestamp ?? ''
 
-/** The last log line of the newest pod that has ended. */
+/** Returns the last log line of the newest pod that has ended, or else its exit code or status message. */
 export function whyEnded(job: Job, pods: readonly Pod[]): string | undefined {
   const dead = podsOf(job, pods).findLast(({ status }) => status?.phase === 'Failed' || status?.phase === 'Succeeded')
   const terminated = dead?.status?.containerStatuses?.[0]?.state?.terminated
@@ -21,13 +21,13 @@ export function whyEnded(job: Job, pods: readonly Pod[]): string | undefined {
   return (words || dead?.status?.message)?.slice(0, MAX_WORDS_CHARS)
 }
 
-/** A runner that dies sooner would probably die again, so it is replaced with the back-off of its Job. */
+/** A runner that dies within this time would probably die again, so it is replaced only after its Job's backoff. */
 export const PROMPTLY_AFTER_MS = 10_000
 
 /**
- * True when a working runner has died or is being deleted. It must be replaced at once, so that its faults do not last for the
- * ten seconds of a Job's back-off. Only true for the first death in each Job, so that a runner that always dies is not
- * replaced forever.
+ * Returns whether a working runner has died or is being deleted. It must then be replaced immediately, so that its
+ * faults do not last for the ten seconds of a Job's backoff. Only the first death in each Job counts, so that a runner
+ * that always dies is not replaced forever.
  */
 export function diedAtWork(job: Job, pods: readonly Pod[], now: number): boolean {
   const failed = job.status?.failed ?? 0
@@ -41,7 +41,7 @@ export function diedAtWork(job: Job, pods: readonly Pod[], now: number): boolean
 const isLeaving = ({ metadata, status }: Pod): boolean =>
   status?.phase === 'Failed' || (metadata.deletionTimestamp !== undefined && status?.phase !== 'Succeeded')
 
-/** `warnings`: events about Jobs. */
+/** Returns why the runner has not reported yet. `warnings` are the events about Jobs. */
 export function whyNotStarted(
   job: Job,
   pods: readonly Pod[],

@@ -1,10 +1,12 @@
-// A series (a schedule, repeats or a matrix): creates its runs, counts their results and deletes the oldest. Pure.
+// Decides about a *series*, which is an experiment with a schedule, repeats or a matrix. A series creates one
+// experiment for each run, counts their results, and deletes the oldest. Pure.
 
 import type { ExperimentStatus } from '../../api/cluster/status.ts'
 import { lastTime, nextTime } from '../../api/experiment/cron.ts'
 import { assignmentsText, countCombinations } from '../../api/experiment/vary.ts'
 import { runsOf } from '../../chaos/experiment/document.ts'
 import { runName, runNumber } from '../../chaos/experiment/schema.ts'
+import { required } from '../../foundation/required.ts'
 import { plural } from '../../foundation/text/format.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import { digest } from '../runtime/drift.ts'
@@ -20,37 +22,40 @@ const countOf = { Passed: 'passed', Failed: 'failed', Inconclusive: 'inconclusiv
 const MAX_SEED_CHARS = 128
 const SUSPENDED = 'no run starts while `spec.suspend` is true'
 
-/** `runs`: experiments that the series owns. `refused`: why the last one could not be created. */
+/**
+ * Returns the next status of the series, and the runs to create and remove. `runs` are the experiments that it owns,
+ * and `refused` says why the last one could not be created.
+ */
 export function decideSeries(
   series: ValidExperiment,
   runs: readonly StoredExperiment[],
   refused: string | undefined,
   now: number,
 ): Decision {
-  const said = storedStatus(series)
+  const nextStatus = storedStatus(series)
   const quiet = { create: [], remove: [] }
-  if (isOver(series) || series.metadata.deletionTimestamp) return { said, ...quiet }
+  if (isOver(series) || series.metadata.deletionTimestamp) return { nextStatus, ...quiet }
   const { spec } = series
   const combinations = countCombinations(spec.variations)
   const keep = Math.max(spec.keep, combinations)
   const newestFirst = [...runs].sort((a, b) => numberOf(series, b) - numberOf(series, a))
   const active = newestFirst.find(run => !isOver(run))
-  const counts = { ...counted(said.runs ?? none, series, newestFirst), schedule: scheduleOf(series, now) }
-  const settled: OperatorStatus = { ...said, runs: counts }
+  const counts = { ...counted(nextStatus.runs ?? none, series, newestFirst), schedule: scheduleOf(series, now) }
+  const settled: OperatorStatus = { ...nextStatus, runs: counts }
   // A run may be deleted only when the stored status has counted it.
-  const old = newestFirst.filter(run => isOver(run) && said.runs?.counted.includes(run.metadata.name)).slice(keep)
+  const old = newestFirst.filter(run => isOver(run) && nextStatus.runs?.counted.includes(run.metadata.name)).slice(keep)
   const remove = old.filter(({ metadata }) => !metadata.deletionTimestamp).map(run => removal(experiments, run))
   if (spec.abort) {
     return active
-      ? { said: { ...settled, message: `waiting for ${active.metadata.name} to be aborted` }, create: [], remove }
-      : { said: ended(settled, 'Aborted', 'Aborted', summary(counts), now), create: [], remove }
+      ? { nextStatus: { ...settled, message: `waiting for ${active.metadata.name} to be aborted` }, create: [], remove }
+      : { nextStatus: ended(settled, 'Aborted', 'Aborted', summary(counts), now), create: [], remove }
   }
   const rounds = spec.repeat ?? (spec.schedule ? Number.POSITIVE_INFINITY : 1)
   const total = rounds * combinations
   const isLast = counts.made >= total
   // The series ends only after its oldest runs are deleted, because afterwards it is no longer reconciled.
   const tidy = newestFirst.filter(isOver).length <= keep
-  if (isLast && !active && tidy) return { said: sumUp(settled, counts, now), create: [], remove }
+  if (isLast && !active && tidy) return { nextStatus: sumUp(settled, counts, now), create: [], remove }
   const due = dueOf(series, counts, newestFirst[0], now)
   const next = counts.schedule && !isLast ? nextTime(counts.schedule.cron, counts.schedule.timeZone, now) : undefined
   const requeueAfterMs = next === undefined ? undefined : next - now + 1
@@ -69,7 +74,7 @@ export function decideSeries(
     const which = `run ${counts.made}${Number.isFinite(total) ? ` of ${total}` : ''} (${active.metadata.name})`
     const before = counts.made > 1 ? `; before it, ${summary({ ...counts, made: counts.made - 1 })}` : ''
     const message = `${which} is under way${spec.suspend ? `; ${SUSPENDED}` : ''}${before}`
-    return { said: { ...progress, phase, reason: 'RunUnderWay', message }, create: [], remove, requeueAfterMs }
+    return { nextStatus: { ...progress, phase, reason: 'RunUnderWay', message }, create: [], remove, requeueAfterMs }
   }
   if (make) {
     const run = runOf(series, counts.made + 1)
@@ -80,16 +85,16 @@ export function decideSeries(
     } as const
     return {
       // The run is counted only when it exists, so that it is created even if the operator dies now.
-      said: refused === undefined ? { ...settled, ...starting } : pending(settled, 'RunRefused', refused),
+      nextStatus: refused === undefined ? { ...settled, ...starting } : pending(settled, 'RunRefused', refused),
       create: [run],
       remove,
       requeueAfterMs,
     }
   }
   if (spec.suspend)
-    return { said: pending(progress, 'Suspended', `${SUSPENDED}; ${summary(counts)}`), create: [], remove }
+    return { nextStatus: pending(progress, 'Suspended', `${SUSPENDED}; ${summary(counts)}`), create: [], remove }
   const when = next === undefined ? '' : `next run at ${stamp(next)}; `
-  return { said: pending(progress, 'Scheduled', `${when}${summary(counts)}`), create: [], remove, requeueAfterMs }
+  return { nextStatus: pending(progress, 'Scheduled', `${when}${summary(counts)}`), create: [], remove, requeueAfterMs }
 }
 
 /**
@@ -100,14 +105,17 @@ export function decideInvalid(experiment: StoredExperiment, reason: string, mess
   const before = storedStatus(experiment)
   const { schedule, abort } = (experiment.spec ?? {}) as { schedule?: unknown; abort?: unknown }
   const runs = before.runs && { ...before.runs, schedule: undefined, nextTime: undefined }
-  const said =
+  const nextStatus =
     schedule && !abort
       ? pending({ ...before, runs }, 'Invalid', `${message}; no run starts until that is corrected`)
       : ended(before, 'Inconclusive', reason, message, now)
-  return { said, create: [], remove: [] }
+  return { nextStatus, create: [], remove: [] }
 }
 
-/** The schedule in force. One that was changed or resumed counts from now, so that it starts no run for a time in the past. */
+/**
+ * Returns the schedule in force. A changed or resumed schedule counts from now, so that it starts no run for a time in
+ * the past.
+ */
 function scheduleOf({ metadata, spec, status }: ValidExperiment, now: number): Runs['schedule'] {
   if (!spec.schedule || spec.suspend) return undefined
   const { cron, timeZone } = spec.schedule
@@ -117,12 +125,13 @@ function scheduleOf({ metadata, spec, status }: ValidExperiment, now: number): R
   return { cron, timeZone, since: stamp(created || now) }
 }
 
-/** The counts with the runs that have ended since. */
+/** Returns the counts, including the runs that have ended since `before` was stored. */
 function counted(before: Runs, series: StoredExperiment, newestFirst: readonly StoredExperiment[]): Runs {
   const over = newestFirst.filter(isOver)
   const counts = { ...before }
   for (const { metadata, status } of over)
-    if (!before.counted.includes(metadata.name)) counts[countOf[status!.phase as keyof typeof countOf]]++
+    if (!before.counted.includes(metadata.name))
+      counts[countOf[required(status, 'the status of run', metadata.name).phase as keyof typeof countOf]]++
   const newest = newestFirst[0]
   const lastMade = Date.parse(newest?.metadata.creationTimestamp ?? '')
   const since = Math.max(Date.parse(before.lastTime ?? '') || 0, lastMade || 0)
@@ -134,7 +143,7 @@ function counted(before: Runs, series: StoredExperiment, newestFirst: readonly S
   }
 }
 
-/** The scheduled time that is due; undefined when none is. If several were missed, the last one. */
+/** Returns the scheduled time that is due, or undefined if none is. If several were missed, it returns the last one. */
 function dueOf(
   { spec }: ValidExperiment,
   { schedule, lastTime: last }: Runs,
@@ -147,12 +156,12 @@ function dueOf(
   return lastTime(schedule.cron, schedule.timeZone, since, now)
 }
 
-/** The run with this number. The combinations of a matrix take turns. */
+/** Returns the experiment for the run with this number, counted from 1. The combinations of a matrix take turns. */
 function runOf(series: ValidExperiment, number: number): WantedObject {
   const { apiVersion, kind } = experiments
   const { name, namespace = '' } = series.metadata
   const runs = runsOf(documentOf(series))
-  const { assignments, experiment } = runs[(number - 1) % runs.length]!
+  const { assignments, experiment } = required(runs[(number - 1) % runs.length], 'the combination of run', number)
   const { schedule: _schedule, suspend: _suspend, repeat: _repeat, keep: _keep, ...spec } = experiment.spec
   const seed = spec.seed ?? name
   // Repeated runs get different seeds; the combinations of one round share a seed.
@@ -180,11 +189,11 @@ function seedOf(seed: string, number: number): string {
 const numberOf = ({ metadata: series }: StoredExperiment, { metadata: run }: StoredExperiment): number =>
   runNumber(series.name, run.name)
 
-function sumUp(said: OperatorStatus, counts: Runs, now: number): OperatorStatus {
-  if (counts.failed > 0) return ended(said, 'Failed', 'RunsFailed', summary(counts), now)
+function sumUp(nextStatus: OperatorStatus, counts: Runs, now: number): OperatorStatus {
+  if (counts.failed > 0) return ended(nextStatus, 'Failed', 'RunsFailed', summary(counts), now)
   return counts.passed === counts.made
-    ? ended(said, 'Passed', 'AllPassed', summary(counts), now)
-    : ended(said, 'Inconclusive', 'NotAllPassed', summary(counts), now)
+    ? ended(nextStatus, 'Passed', 'AllPassed', summary(counts), now)
+    : ended(nextStatus, 'Inconclusive', 'NotAllPassed', summary(counts), now)
 }
 
 function summary({ made, passed, failed, inconclusive, aborted }: Runs): string {

@@ -16,7 +16,7 @@ export const experiments = resource<StoredExperiment>(API_VERSION, 'ChaosExperim
 export const checkStoredExperiment = (stored: StoredExperiment): CheckedObject<ValidExperiment> =>
   checkStoredObject(experimentKind, stored)
 
-/** The experiment as a file contains it. */
+/** Returns the experiment in the form that it has in a file. */
 export const documentOf = ({ metadata, spec }: ValidExperiment): ChaosExperiment => ({
   apiVersion: API_VERSION,
   kind: 'ChaosExperiment',
@@ -24,12 +24,12 @@ export const documentOf = ({ metadata, spec }: ValidExperiment): ChaosExperiment
   spec,
 })
 
-/** Name of its testnet; undefined when the spec has none. */
+/** Returns the name of the experiment's testnet, or undefined if the spec has none. */
 export function testnetOf({ spec }: StoredExperiment): string | undefined {
   const name = (spec as { testnet?: unknown } | undefined)?.testnet
   return typeof name === 'string' ? name : undefined
 }
 
-/** Returns the name of its testnet, and once it has a plan those of the others. */
+/** Returns the name of the experiment's testnet and, once the run is planned, the names of the linked testnets. */
 export const testnetsOfRun = (stored: StoredExperiment): string[] =>
   [testnetOf(stored), ...(stored.status?.plan?.others ?? []).map(({ name }) => name)].filter(name => name !== undefined)

@@ -11,6 +11,7 @@ export const BY_OTHER_TESTNET = 'other testnet'
 const otherKeys = ({ metadata, status }: StoredExperiment): string[] =>
   (status?.plan?.others ?? []).map(({ name }) => `${metadata.namespace}/${name}`)
 
+/** Returns the informers of experiments, and of their runners' Jobs and pods. */
 export function openChaosStores(options: InformerSetOptions): InformerSet {
   const stores = new InformerSet(options)
   const selection = { labelSelector: EXPERIMENT_LABEL }
@@ -20,6 +21,7 @@ export function openChaosStores(options: InformerSetOptions): InformerSet {
   return stores
 }
 
+/** Returns the `namespace/name` of the experiment's testnet, or undefined if its spec names none. */
 export function experimentKey(experiment: StoredExperiment): string | undefined {
   const testnet = testnetOf(experiment)
   return testnet === undefined ? undefined : `${experiment.metadata.namespace}/${testnet}`
@@ -30,7 +32,7 @@ function labelledKey({ metadata }: KubeObject): string | undefined {
   return testnet === undefined ? undefined : `${metadata.namespace}/${testnet}`
 }
 
-/** Drops the spec, which the operator wrote itself. */
+/** Drops the Job's spec from the cache, because the operator wrote it itself and never reads it. */
 function trimJob({ apiVersion, kind, metadata, status }: Job): Job {
   return { ...(apiVersion && { apiVersion }), ...(kind && { kind }), metadata, ...(status && { status }) }
 }

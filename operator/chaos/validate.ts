@@ -1,4 +1,4 @@
-// Whether an experiment can run on its testnet, and the plan of its run when it can. Pure.
+// Decides whether an experiment can run on its testnet, and plans its run if it can. Pure.
 
 import { selectsPods } from '../../api/cluster/pod-members.ts'
 import { type ExperimentStatus, MAX_PLANNED_TESTNET_CHARS } from '../../api/cluster/status.ts'
@@ -21,6 +21,7 @@ import { isLasting, lengthOf } from '../../chaos/model/network/link-rules.ts'
 import { healLimitMs, latestStarts, runLength, withWaitForOthers } from '../../chaos/model/run-length.ts'
 import { type Experiment, writtenName } from '../../chaos/model/values.ts'
 import { findGapObstacles, lacksWithoutWatch } from '../../chaos/verdict/foresight.ts'
+import { required } from '../../foundation/required.ts'
 import { secondsText } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { placements } from '../../testnet/expand.ts'
@@ -61,18 +62,25 @@ export function whyNot(
     }
   const joined = joinTestnets(all.map(testnetDocument))
   return all
-    .map((own, index) => whyNotOn(experiment, own, hasAgents, run => experimentParts(run, joined)[index]!))
+    .map((own, index) =>
+      whyNotOn(experiment, own, hasAgents, run =>
+        required(experimentParts(run, joined)[index], 'the part of testnet', index),
+      ),
+    )
     .find(Boolean)
 }
 
-/** `partOf` returns what this testnet has of the experiment, or of one run of its matrix. */
+/**
+ * Returns why the experiment cannot run on one testnet. `partOf` returns this testnet's part of the experiment, or of
+ * one run of its matrix.
+ */
 function whyNotOn(
   stored: ValidExperiment,
   testnet: ValidTestnet,
   hasAgents: boolean,
   partOf: (run: ChaosExperiment) => ExperimentPart,
 ): { reason: string; message: string } | undefined {
-  // Until then, selected pods and their weights may be missing. No run starts before it either.
+  // Until the testnet is provisioned, selected pods and their weights may be missing. No run starts before then anyway.
   const isProvisioned = testnet.status?.conditions?.some(
     it => it.type === 'Provisioned' && it.status === 'True' && it.observedGeneration === testnet.metadata.generation,
   )
@@ -100,8 +108,8 @@ function whyNotOn(
 }
 
 /**
- * Why a run of the matrix can never run, found before the first starts; undefined when all can, or a testnet does not
- * exist yet.
+ * Checks all runs of a matrix before the first one starts, and returns why one of them can never run. It returns
+ * undefined if all can run, or if a testnet does not exist yet.
  */
 export function whyNoMatrix(
   experiment: ValidExperiment,
@@ -116,7 +124,7 @@ export function whyNoMatrix(
   return testnet && others.every(other => other !== undefined) ? whyNot(experiment, testnet, others) : undefined
 }
 
-/** The plan of a run that starts now. `now`: milliseconds since the epoch. */
+/** Returns the plan of a run that starts at `now`, in milliseconds since the epoch. */
 export function planOf(
   experiment: ValidExperiment,
   testnet: ValidTestnet,
@@ -127,24 +135,25 @@ export function planOf(
   const { experiments, bridges } = resolveRun(documentOf(experiment), joinTestnets(all.map(testnetDocument)))
   const paces = experiments.map((values, index) => slowestPaceOf(all[index] ?? testnet, values))
   const plans = withWaitForOthers(experiments, bridges, paces).map((values, index) =>
-    planOn(experiment, values, all[index]!, now),
+    planOn(experiment, values, required(all[index], 'testnet', index), now),
   )
-  const [first, ...rest] = all.map(({ metadata: { uid = '' }, spec }) => {
+  const copyOf = ({ metadata: { uid = '' }, spec }: ValidTestnet) => {
     const text = JSON.stringify(spec)
     return { uid, ...(text.length <= MAX_PLANNED_TESTNET_CHARS / all.length && { spec: text }) }
-  })
-  const { faults, ...ofFirst } = plans[0]!
+  }
+  const { faults, ...ofFirst } = required(plans[0], 'the plan of the first testnet')
+  const ends = plans.map(({ endsBy }) => endsBy).sort()
+  // Each testnet's plan lists every fault, but as `elsewhere` if the fault acts on another testnet.
+  const entryOf = (index: number): TimetableEntry => {
+    const entry = plans.map(plan => plan.faults[index]).find(each => each && each.action !== 'elsewhere')
+    return required(entry, 'the testnet of fault', index)
+  }
   return {
     ...ofFirst,
-    endsBy: plans
-      .map(({ endsBy }) => endsBy)
-      .sort()
-      .at(-1)!,
-    testnet: first,
-    ...(others.length > 0 && { others: rest.map((each, index) => ({ name: others[index]!.metadata.name, ...each })) }),
-    timetable: faults
-      .map((_, index) => plans.map(({ faults }) => faults[index]!).find(({ action }) => action !== 'elsewhere')!)
-      .map(formatTimetableEntry),
+    endsBy: required(ends.at(-1), 'the end of the run'),
+    testnet: copyOf(testnet),
+    ...(others.length > 0 && { others: others.map(other => ({ name: other.metadata.name, ...copyOf(other) })) }),
+    timetable: faults.map((_, index) => entryOf(index)).map(formatTimetableEntry),
   }
 }
 
@@ -180,31 +189,42 @@ function planOn(
     endsBy: new Date(now + length).toISOString(),
     ...(healMs > healWithinMs(experiment.spec) && { healWithin: secondsText(healMs) }),
     faults: [...Map.groupBy(compiled, ({ fault }) => writtenName(fault))].map(([name, repetitions]) => {
-      const first = repetitions[0]!
-      const last = repetitions.at(-1)!
+      const first = required(repetitions[0], 'the first repetition of fault', name)
+      const last = required(repetitions.at(-1), 'the last repetition of fault', name)
       return {
         name,
         action: first.fault.action.kind,
         targets: first.targets.length,
         at: secondsText(first.fault.atMs),
-        // At the latest: a fault may wait for an event, and one without a duration lasts until the end of the run.
-        until: secondsText(isLasting(last) ? restMs : latest.get(last.fault.name)! + lengthOf(last)),
+        // This is the latest possible end. A fault may wait for an event, and one without a duration lasts until the
+        // end of the run.
+        until: secondsText(
+          isLasting(last)
+            ? restMs
+            : required(latest.get(last.fault.name), 'the start of fault', last.fault.name) + lengthOf(last),
+        ),
       }
     }),
   }
 }
 
+/** Whether a testnet is ready for a run, and what the run waits for if it is not. */
 export type TestnetStanding =
   | { readonly is: 'ready'; readonly testnet: ValidTestnet }
-  /** Its pods are being created or replaced. */
+  /** The testnet's pods are being created or replaced. */
   | { readonly is: 'starting'; readonly testnet: ValidTestnet; readonly message: string }
-  /** `since`: when it was provisioned or suspended, in milliseconds since the epoch. */
+  /**
+   * The testnet is not steady yet. `since` is when it was provisioned or suspended, in milliseconds since the epoch.
+   */
   | { readonly is: 'waiting'; readonly testnet: ValidTestnet; readonly message: string; readonly since: number }
   | { readonly is: 'stalled'; readonly message: string }
-  /** It does not exist, has another version, is being deleted, or is invalid for this operator. */
+  /** The Testnet does not exist, has another version, is being deleted, or is invalid for this operator. */
   | { readonly is: 'absent'; readonly message: string }
 
-/** Returns a testnet that a fault or a Testnet of the run names, and that is not among them. It may be just about to be applied. */
+/**
+ * Returns the name of a testnet that a fault or a Testnet of the run mentions, but that is not linked with the run. It
+ * may be just about to be applied.
+ */
 export function unlinkedName({ spec }: Pick<ChaosExperiment, 'spec'>, world: ChaosWorld): string | undefined {
   const all = [world, ...(world.linked ?? [])]
   return [
@@ -213,7 +233,7 @@ export function unlinkedName({ spec }: Pick<ChaosExperiment, 'spec'>, world: Cha
   ].find(name => !all.some(({ testnet }) => testnet === name))
 }
 
-/** The first of these that one of several testnets has counts for all. */
+/** With several testnets, the run takes the first of these standings that any of them has. */
 const urgency: readonly TestnetStanding['is'][] = ['stalled', 'absent', 'starting', 'waiting', 'ready']
 
 /** Returns whether the experiment can start on its testnet and the `others` that are linked with it, and otherwise what it waits for. */
@@ -221,25 +241,27 @@ export function standingOfAll(
   experiment: ValidExperiment,
   world: ChaosWorld,
 ): TestnetStanding & { readonly others?: readonly ValidTestnet[] } {
+  const ofFirst = standingOf(experiment.spec, world.storedTestnet)
   const all = [
-    standingOf(experiment.spec, world.storedTestnet),
+    ofFirst,
     ...(world.linked ?? []).map(({ testnet, storedTestnet }) =>
       standingOf({ ...experiment.spec, testnet, testnetVersion: undefined }, storedTestnet),
     ),
   ]
   // As in `standingOf`, the state of an earlier version does not apply.
-  if (all[0]!.is === 'absent') return all[0]!
+  if (ofFirst.is === 'absent') return ofFirst
   const unlinked = unlinkedName(experiment, world)
   if (unlinked)
     all.push({
       is: 'absent',
       message: `no Testnet ${unlinked} is linked with ${world.testnet} by \`uses\`, \`dependsOn\` or \`bridges\``,
     })
-  const worst = all.toSorted((a, b) => urgency.indexOf(a.is) - urgency.indexOf(b.is))[0]!
-  const [testnet, ...others] = all.flatMap(each => ('testnet' in each ? each.testnet : []))
+  const worst = all.reduce((most, each) => (urgency.indexOf(each.is) < urgency.indexOf(most.is) ? each : most))
   if (!('testnet' in worst)) return worst
-  const since = Math.max(...[testnet!, ...others].map(provisionedAt))
-  return { ...worst, testnet: testnet!, others, ...(worst.is === 'waiting' && { since }) }
+  const [first, ...others] = all.flatMap(each => ('testnet' in each ? each.testnet : []))
+  const testnet = required(first, 'the first testnet')
+  const since = Math.max(...[testnet, ...others].map(provisionedAt))
+  return { ...worst, testnet, others, ...(worst.is === 'waiting' && { since }) }
 }
 
 const provisionedAt = ({ status }: ValidTestnet): number =>
@@ -250,7 +272,7 @@ function standingOf(spec: ValidExperiment['spec'], stored: StoredTestnet | undef
   if (!stored) return { is: 'absent', message: `there is no Testnet ${name} in this namespace` }
   const { deletionTimestamp, annotations, generation = 0 } = stored.metadata
   if (deletionTimestamp) return { is: 'absent', message: `Testnet ${name} is being deleted` }
-  // Before all else, because nothing that is known of an earlier version applies to the one that is about to come.
+  // The version is checked first, because nothing that is known of an earlier version applies to the awaited one.
   if (testnetVersion !== undefined && annotations?.[VERSION_ANNOTATION] !== testnetVersion)
     return {
       is: 'absent',

@@ -8,9 +8,12 @@ import type { LiveViews } from './live-views.ts'
 import type { ReadSource, TestnetName } from './source.ts'
 
 export const MAX_READERS = 256
-/** Interval of comments, which keep proxies from closing an idle stream and show the client that it is alive. */
+/**
+ * A comment is sent at this interval. It keeps proxies from closing an idle stream, and shows the client that the
+ * stream is alive.
+ */
 export const READER_HEARTBEAT_MS = 15_000
-/** Bytes that may be queued for one client: twice the full state of the largest testnet. */
+/** At most this many bytes are queued for one client, which is twice the full state of the largest testnet. */
 export const MAX_READER_BACKLOG_BYTES = 8 * 1024 * 1024
 
 export interface StreamParts {
@@ -20,7 +23,10 @@ export interface StreamParts {
   readonly heartbeatMs: number
 }
 
-/** False when there is no such testnet. @throws HttpError when too many nodes are followed */
+/**
+ * Streams the testnet's views, and the events of `nodes`, into the response. Returns false if there is no such testnet.
+ * @throws HttpError if too many nodes are being followed.
+ */
 export function stream(
   response: Response,
   of: TestnetName,

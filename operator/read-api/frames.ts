@@ -1,7 +1,7 @@
 // Server-sent events with a testnet's views: the full state for a new client, then only changes. Pure.
 import type { NodeView, TestnetView } from '../../api/cluster/read-api.ts'
 
-/** One server-sent event. All clients share the bytes. */
+/** Encodes one server-sent event. All clients share the bytes. */
 export const eventFrame = (event: string, json: string): Buffer => Buffer.from(`event: ${event}\ndata: ${json}\n\n`)
 export const heartbeat: Buffer = Buffer.from(': alive\n\n')
 
@@ -15,10 +15,11 @@ export function viewsOf(testnet: TestnetView, nodes: readonly NodeView[]): SentV
   return { testnet: JSON.stringify(testnet), nodes: new Map(nodes.map(node => [node.name, JSON.stringify(node)])) }
 }
 
+/** Returns the events with the full state, which a new client gets first. */
 export const pictureFrame = ({ testnet, nodes }: SentViews): Buffer =>
   Buffer.concat([eventFrame('testnet', testnet), eventFrame('nodes', list(nodes.values()))])
 
-/** Empty when nothing changed. */
+/** Returns the events that lead from one state to the next. The buffer is empty if nothing has changed. */
 export function changesFrame(before: SentViews, now: SentViews): Buffer {
   const changed = [...now.nodes].filter(([name, json]) => before.nodes.get(name) !== json).map(([, json]) => json)
   const gone = [...before.nodes.keys()].filter(name => !now.nodes.has(name))

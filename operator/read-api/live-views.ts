@@ -31,7 +31,7 @@ export class LiveViews {
     this.#minIntervalMs = minIntervalMs
   }
 
-  /** Returns the function that ends it; undefined when there is no such testnet. */
+  /** Adds a listener, and returns the function that removes it. Returns undefined if there is no such testnet. */
   listen(of: TestnetName, listener: ViewListener): (() => void) | undefined {
     const key = `${of.namespace}/${of.name}`
     const topic = this.#topics.get(key) ?? this.#open(of, key)

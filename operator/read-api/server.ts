@@ -14,20 +14,20 @@ import { MAX_READERS, READER_HEARTBEAT_MS, stream } from './event-stream.ts'
 import { LiveViews } from './live-views.ts'
 import type { ReadSource, TestnetName } from './source.ts'
 
-/** All streams, and as many other requests. */
+/** The limit has room for all streams, and for as many other requests. */
 const MAX_CONNECTIONS = 2 * MAX_READERS
 /** Streams send heartbeats, so a connection that is idle for so long is dead. */
 const IDLE_TIMEOUT_MS = 60_000
-/** Larger than usual, because the API server adds headers to those of the client. */
+/** This limit is larger than usual, because the API server adds headers to those of the client. */
 const MAX_HEADER_BYTES = 16 * 1024
-/** Most nodes whose events one stream contains. */
+/** One stream carries the events of at most this many nodes. */
 const MAX_NODES_OF_STREAM = 64
 const MAX_NAME_CHARS = 63
 const READING = ['GET', 'HEAD']
 
 export interface ReadApiOptions {
   readonly host: string
-  /** 0 for any free port. */
+  /** The port to listen on, or 0 for any free port. */
   readonly port: number
   readonly source: ReadSource
   readonly watcher?: NodeWatcher
@@ -37,7 +37,7 @@ export interface ReadApiOptions {
   readonly minIntervalMs?: number
 }
 
-/** @throws system errors: EADDRINUSE, EACCES */
+/** Starts the server of the read API. @throws A system error, such as EADDRINUSE or EACCES. */
 export async function serveReadApi(options: ReadApiOptions): Promise<RunningServer> {
   const { host, port } = options
   const limits = {
@@ -85,7 +85,7 @@ function readApi({
     onlyQuery(request)
     response.json(source.testnets())
   })
-  // A replica that does not lead, or has just started, polls a testnet's nodes from the first request about it on.
+  // A replica that does not lead, or has just started, begins to poll a testnet's nodes at the first request about it.
   app.use(TESTNET, async (request, response, next) => {
     await source.polled(testnetName(request))
     if (!response.destroyed) next()
@@ -147,8 +147,8 @@ async function peersOf({ name, url, state, reason }: NodeView, signal: AbortSign
 }
 
 /**
- * The nodes of `?node=a,b` or `?node=a&node=b`. `all` works in small testnets. Without the parameter the stream has no node
- * events.
+ * Returns the nodes that `?node=a,b` or `?node=a&node=b` names. `all` works in small testnets. Without the parameter,
+ * the stream has no node events.
  */
 function chosenNodes(request: Request, nodes: readonly NodeView[]): readonly string[] {
   const value: unknown = request.query.node

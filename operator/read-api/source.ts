@@ -1,4 +1,5 @@
-// The port through which the read API gets its data. The operator implements it with its informer stores and its node poller.
+// The interface through which the read API gets its data. The operator implements it with its informer stores and its
+// node poller.
 
 import type { NodeView, TestnetView } from '../../api/cluster/read-api.ts'
 import type { Branch } from '../../api/observing/branch.ts'
@@ -9,15 +10,15 @@ export interface TestnetName {
 }
 
 export interface ReadSource {
-  /** Why this process cannot answer yet, for example because a list is missing; undefined when it can. */
+  /** Returns why this process cannot answer yet, for example because a list is missing, or undefined if it can. */
   unready(): string | undefined
-  /** All Testnets that this operator serves. */
+  /** Returns all Testnets that this operator serves. */
   testnets(): readonly TestnetView[]
-  /** Undefined when there is no such Testnet. */
+  /** Returns one Testnet, or undefined if it does not exist. */
   testnet(of: TestnetName): TestnetView | undefined
   /** Resolves when this process has polled the Testnet's nodes once. Takes a few seconds at most. */
   polled(of: TestnetName): Promise<void>
-  /** All nodes in the Testnet's spec, in the order of its groups; undefined when there is no such Testnet. */
+  /** Returns all nodes in the Testnet's spec in the order of its groups, or undefined if there is no such Testnet. */
   nodes(of: TestnetName): readonly NodeView[] | undefined
   heads(of: TestnetName): readonly Branch[] | undefined
   /**

@@ -16,7 +16,7 @@ export class ResultAccess {
   /** The present key of each namespace with results, and the one before it, which a reader may still be using. */
   readonly #keys = new Map<string, string[]>()
 
-  /** `service`: `NAMESPACE/NAME` of the store's Service. */
+  /** `service` is the store's Service, as `NAMESPACE/NAME`. */
   constructor(api: Api, service: string, signal: AbortSignal) {
     this.#api = api
     this.#service = service
@@ -33,7 +33,7 @@ export class ResultAccess {
     return owner?.account?.namespace === namespace
   }
 
-  /** Gives these namespaces new keys, and ends those of all others. */
+  /** Gives these namespaces new keys, and revokes the keys of all other namespaces. */
   rotateKeys(namespaces: readonly string[]): void {
     const before = new Map(this.#keys)
     this.#keys.clear()
@@ -44,7 +44,7 @@ export class ResultAccess {
   /** Writes the present key into the namespace. @throws ApiError (404 when the namespace is gone), ConnectionError */
   async publishKey(namespace: string): Promise<void> {
     const [key = ''] = this.#keys.getOrInsertComputed(namespace, () => [newKey()])
-    // With the operator's account, the chart's policy lets the store change only objects with these labels.
+    // The store has the operator's account, which the chart's policy allows to change only objects with these labels.
     const metadata = { namespace, name: RESULTS_ACCESS_OBJECT, labels: ownerLabels }
     await new Writer(this.#api, { check: () => this.#signal }, 'trellis-results').apply(
       resources.configMaps,

@@ -2,6 +2,7 @@
 
 import { AwsV4Signer } from 'aws4fetch'
 import { boundedText } from '../../foundation/net/bounded-text.ts'
+import { required } from '../../foundation/required.ts'
 import type { ResultBackend } from './backend.ts'
 
 /** A page lists 1,000 keys of at most 1,024 bytes. */
@@ -25,7 +26,7 @@ interface BucketRequest {
   readonly withinMs?: number
 }
 
-/** Its methods throw errors that name the bucket and quote its answer. */
+/** Returns a back end for the bucket. Its methods throw errors that name the bucket and quote its answer. */
 export function bucketBackend({ url, prefix, ...credentials }: BucketAccess): ResultBackend {
   const bucket = url.replace(/\/+$/, '')
   const cache = new Map<string, ArrayBuffer>()
@@ -35,7 +36,7 @@ export function bucketBackend({ url, prefix, ...credentials }: BucketAccess): Re
       method,
       headers: { ...Object.fromEntries(signed.headers), ...headers },
       ...(body && { body, duplex: 'half' }),
-      // To follow a redirect, fetch would keep the whole body in memory.
+      // Redirects are refused, because fetch would keep the whole body in memory to follow one.
       redirect: 'error',
       signal: AbortSignal.timeout(withinMs ?? ANSWER_WITHIN_MS),
     }).catch((error: Error) => {
@@ -76,4 +77,4 @@ const elements = (xml: string, name: string): string[] =>
   xml
     .split(`<${name}>`)
     .slice(1)
-    .map(rest => rest.split(`</${name}>`, 1)[0]!)
+    .map(rest => required(rest.split(`</${name}>`, 1)[0], 'the content of element', name))

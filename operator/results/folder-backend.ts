@@ -7,7 +7,7 @@ import { dirname, join, relative } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type { ResultBackend } from './backend.ts'
 
-/** Deletes what an earlier process was still writing. @throws the system's error */
+/** Returns a back end in this folder. It first deletes the drafts of an earlier process. @throws The system's error. */
 export async function folderBackend(root: string): Promise<ResultBackend> {
   const blobs = join(root, 'results')
   const drafts = join(root, 'drafts')
@@ -43,7 +43,7 @@ export async function folderBackend(root: string): Promise<ResultBackend> {
     },
     async delete(key) {
       await rm(join(blobs, key), { force: true })
-      // It fails while the folder has other files.
+      // This fails while the folder still has other files, which is fine.
       await rmdir(dirname(join(blobs, key))).catch(() => {})
     },
   }

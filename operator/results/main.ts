@@ -18,7 +18,7 @@ async function backendOf({ bucket, folder }: ResultStoreConfig): Promise<ResultB
   return bucketBackend({ ...bucket, accessKeyId: accessKeyId.trim(), secretAccessKey: secretAccessKey.trim() })
 }
 
-// A blob is replaced in one step, and its writer repeats the upload.
+// It is safe to exit immediately, because a blob is replaced in one step and its writer repeats the upload.
 for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => process.exit(0))
 try {
   const config = resultStoreConfigSchema.parse(JSON.parse(process.argv[2] ?? '{}'))

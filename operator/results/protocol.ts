@@ -3,7 +3,10 @@
 import { z } from 'zod'
 import { experimentStatusSchema } from '../../api/cluster/status.ts'
 
-/** Name of the ConfigMap that the store writes into each namespace with results. Anyone who may read it may read them. */
+/**
+ * The store writes a ConfigMap with this name into each namespace that has results. Whoever may read the ConfigMap may
+ * read the results.
+ */
 export const RESULTS_ACCESS_OBJECT = 'trellis--results'
 /** The header in which a reader sends the key of that ConfigMap. The API server's proxy removes `Authorization`. */
 export const RESULTS_KEY_HEADER = 'trellis-results-key'
@@ -14,17 +17,20 @@ export const RESULTS_TOKEN_FILE = `${resultsMounts.token}/token`
 /** About the time in which Kubernetes replaces the store's pod. */
 export const STORE_RESTART_MS = 30_000
 
-/** A result has the name of a run's folder, with the time of its creation and six digits of its uid. */
+/** The id of a result is the name of a run's folder: the time of creation, the name, and six digits of the uid. */
 export const RESULT_ID = /^\d{8}-\d{6}-[a-z0-9-]{1,63}-[0-9a-f]{6}$/
 /** A part is the archive of one file or folder at the top of a result's folder. */
 export const RESULT_PART = /^[a-z0-9][a-z0-9._-]{0,127}$/
 export const RESULT_NAMESPACE = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/
-/** The store has the summaries of all results in memory. */
+/** Summaries are limited in size, because the store keeps those of all results in memory. */
 export const MAX_RESULT_SUMMARY_BYTES = 4_096
-/** A message is shortened to this, so that its summary fits in any alphabet. */
+/** A message is cut to this length, so that the summary fits its limit in any alphabet. */
 export const MAX_SUMMARY_MESSAGE_CHARS = 500
 
-/** Returns the id of a result: `20260131-120041-halves-3fa9c1`. `uid`: any text that begins with six hexadecimal digits. */
+/**
+ * Returns the id of a result, such as `20260131-120041-halves-3fa9c1`. `uid` may be any text that begins with six
+ * hexadecimal digits.
+ */
 export function resultIdOf(name: string, createdAt: string, uid: string): string {
   const time = createdAt.slice(0, 19).replace(/[-:]/g, '').replace('T', '-')
   return `${time}-${name.replaceAll('.', '-').slice(0, 63)}-${uid.slice(0, 6)}`
@@ -46,7 +52,7 @@ export const resultSummarySchema = z.object({
   series: objectText.optional(),
   values: z.string().max(MAX_SUMMARY_MESSAGE_CHARS).optional(),
   createdAt: z.iso.datetime(),
-  /** It has no `endedAt` while the result is being written. */
+  /** The status has no `endedAt` while the result is being written. */
   status: z.object(experimentStatusSchema.shape).pick({
     phase: true,
     reason: true,
@@ -70,13 +76,13 @@ export type KeptResult = z.infer<typeof keptResultSchema>
 
 /** What any user of the cluster may know about the store. */
 export const storeFactsSchema = z.object({
-  /** `pod`: the results end with the store's pod. */
+  /** `pod` means that the results are lost with the store's pod. */
   keptIn: z.enum(['bucket', 'volume', 'pod']),
   retentionDays: z.number().positive(),
 })
 export type StoreFacts = z.infer<typeof storeFactsSchema>
 
-/** Returns what the store cannot keep, and the fix; undefined when its results last. */
+/** Returns a warning with its fix if the results can be lost, or undefined if they last. */
 export const whyNotLasting = ({ keptIn }: Pick<StoreFacts, 'keptIn'>): string | undefined =>
   keptIn === 'pod'
     ? 'records, reports and logs are lost when the pod of the store of results is replaced, because it has neither a volume nor a bucket; set results.volume.className or results.bucket in the chart'

@@ -13,19 +13,20 @@ export interface Retention {
 
 export interface RetainedResult {
   readonly namespace: string
-  /** It begins with the time of its creation. */
+  /** The id begins with the time at which the result was created. */
   readonly id: string
   readonly phase: ExperimentPhase | undefined
   readonly bytes: number
   /** The last write, in milliseconds since the epoch. */
   readonly writtenAt: number
-  /** It is being written, and must stay. */
+  /** Whether the result is being written, so that it must stay. */
   readonly isBusy: boolean
 }
 
 /**
- * Returns the results that are too old, and as many others as the limits require. The namespace that uses most loses one first, so
- * that no namespace can push out the results of another. In it the passes go first and the failures last, and of those the oldest.
+ * Returns the results that are too old, and as many others as the limits require. The namespace that uses the most
+ * loses a result first, so that no namespace can push out the results of another. Within a namespace, passed runs go
+ * first and failed runs last, and older ones go before newer ones.
  */
 export function resultsToDelete<T extends RetainedResult>(all: readonly T[], limits: Retention, now: number): T[] {
   const isOld = ({ writtenAt, isBusy }: T): boolean => !isBusy && now - writtenAt > limits.maxAgeMs
@@ -34,19 +35,24 @@ export function resultsToDelete<T extends RetainedResult>(all: readonly T[], lim
   let bytes = bytesOf(young)
   let count = young.length
   if (bytes <= limits.maxBytes && count <= limits.maxResults) return deleted
-  const rank = ({ phase, writtenAt }: T): number =>
-    now - writtenAt < FRESH_MS ? 3 : phase === 'Passed' ? 0 : phase === 'Failed' ? 2 : 1
+  // A result with a lower rank is deleted sooner.
+  const rank = ({ phase, writtenAt }: T): number => {
+    if (now - writtenAt < FRESH_MS) return 3
+    if (phase === 'Failed') return 2
+    return phase === 'Passed' ? 0 : 1
+  }
   const namespaces = [...Map.groupBy(young, ({ namespace }) => namespace).values()].map(results => ({
     bytes: bytesOf(results),
     count: results.length,
-    nextLast: results
+    // The next result to delete is at the end.
+    deletable: results
       .filter(({ isBusy }) => !isBusy)
       .sort((a, b) => rank(b) - rank(a) || b.writtenAt - a.writtenAt || (a.id < b.id ? 1 : -1)),
   }))
   while (bytes > limits.maxBytes || count > limits.maxResults) {
     const measure = bytes > limits.maxBytes ? 'bytes' : 'count'
     const largest = namespaces.reduce((most, each) => (each[measure] > most[measure] ? each : most))
-    const next = largest.nextLast.pop()
+    const next = largest.deletable.pop()
     if (!next) break
     deleted.push(next)
     largest.bytes -= next.bytes

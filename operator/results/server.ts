@@ -29,9 +29,9 @@ import {
 } from './protocol.ts'
 import { ResultStore, resultIsGone } from './store.ts'
 
-/** The index of so many results takes about 30 MB. */
+/** The store keeps at most this many results, whose index takes about 30 MB. */
 const MAX_RESULTS = 10_000
-/** The rest of a volume is for its file system. */
+/** Results may fill this share of a volume. The rest is left for its file system. */
 const USABLE_SHARE = 0.9
 /** The interval at which old results are deleted and the keys of readers are replaced. */
 const HOUSEKEEPING_MS = 600_000
@@ -51,7 +51,7 @@ export interface ResultServerOptions {
   readonly signal: AbortSignal
 }
 
-/** Serves the results once it has read their index. @throws the back end's error, also when it cannot be written */
+/** Reads the index, and then serves the results. @throws The back end's error, also if the back end is not writable. */
 export async function serveResults({ config, backend, api, log, signal }: ResultServerOptions): Promise<RunningServer> {
   await backend.put('probe/write', Readable.from([Buffer.from('x')]), 1)
   await backend.delete('probe/write')
@@ -107,7 +107,7 @@ export async function serveResults({ config, backend, api, log, signal }: Result
     `${RESULTS}/:id`,
     guarded(async ({ namespace, id }, request) => {
       await store.putSummary(namespace, id, await summaryIn(request))
-      // Each time, because the namespace may have been deleted and created again.
+      // The key is written each time, because the namespace may have been deleted and created again.
       await publishKey(namespace)
     }),
   )
@@ -118,7 +118,7 @@ export async function serveResults({ config, backend, api, log, signal }: Result
   app.all(`${RESULTS}/:id{/parts/:part}`, ({ method }) => {
     throw new ResultStoreError(405, `${method} is not allowed here`)
   })
-  // Clients take 404 for a result that is gone.
+  // An unknown path gets 400, because clients take 404 to mean that a result is gone.
   app.use(() => {
     throw new ResultStoreError(400, 'there is no such path')
   })
@@ -139,7 +139,7 @@ export async function serveResults({ config, backend, api, log, signal }: Result
   return server
 }
 
-/** Node ends a request whose body has another length. */
+/** Returns the declared length of an upload. It can be trusted, because Node.js ends a request with another length. */
 function lengthOf({ headers }: IncomingMessage): number {
   const bytes = Number(headers['content-length'])
   if (!(bytes > 0)) throw new ResultStoreError(411, 'an upload needs a Content-Length')

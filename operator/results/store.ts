@@ -20,9 +20,9 @@ import { type Retention, resultsToDelete } from './retention.ts'
 
 const SUMMARY = 'summary.json'
 const ARCHIVE = '.tar.gz'
-/** The folder of a run has about ten. */
+/** A result may have this many parts. The folder of a run has about ten. */
 const MAX_PARTS = 128
-/** The largest record has 512 MiB before it is compressed. */
+/** A part may have this many bytes. The largest record has 512 MiB before it is compressed. */
 const MAX_PART_BYTES = 1024 ** 3
 const READS_AT_START = 16
 
@@ -33,12 +33,12 @@ interface Entry {
   /** The size of each blob, by the last name of its key. */
   readonly blobs: Map<string, number>
   writtenAt: number
-  /** Its uploads in progress. */
+  /** The uploads to this result that are in progress. */
   readonly uploads: Set<Upload>
 }
 
 interface Upload {
-  /** The room that it has reserved. */
+  /** The number of bytes that the upload has reserved. */
   readonly bytes: number
   readonly cancel: () => void
 }
@@ -102,7 +102,7 @@ export class ResultStore {
     entry.summary = summary
   }
 
-  /** @throws ResultStoreError, the back end's error */
+  /** Stores one part of an existing result. @throws ResultStoreError, or the back end's error. */
   async putPart(namespace: string, id: string, part: string, body: AsyncIterable<Uint8Array>, bytes: number) {
     const entry = this.#existing(namespace, id)
     if (!entry.blobs.has(part + ARCHIVE) && entry.blobs.size + entry.uploads.size > MAX_PARTS)
@@ -112,7 +112,7 @@ export class ResultStore {
     await this.#put(entry, part + ARCHIVE, body, bytes)
   }
 
-  /** @throws ResultStoreError 404, the back end's error */
+  /** Returns the archive of one part. @throws ResultStoreError 404, or the back end's error. */
   async getPart(namespace: string, id: string, part: string): Promise<AsyncIterable<Uint8Array>> {
     const body = await this.#backend.get(keyOf(this.#existing(namespace, id), part + ARCHIVE))
     if (!body) throw new ResultStoreError(404, `${id} has no ${part}`)
@@ -150,7 +150,7 @@ export class ResultStore {
     const upload = { bytes, cancel: () => cancelled.abort(full()) }
     entry.uploads.add(upload)
     try {
-      // What can never fit must not cost other results.
+      // An upload that can never fit is refused first, so that no other results are deleted for it.
       if (sizeOf(entry) > this.#retention.maxBytes) throw full()
       while (!(await this.prune())) if (cancelled.signal.aborted || !this.#cancelUploadFor(entry)) throw full()
       await this.#backend.put(keyOf(entry, name), untilAborted(body, cancelled.signal), bytes)
@@ -163,7 +163,10 @@ export class ResultStore {
     }
   }
 
-  /** Cancels the largest upload of the namespace that uses most, unless that is this entry's. Returns whether it did. */
+  /**
+   * Makes room for this entry by cancelling the largest upload of the namespace that uses the most, unless that is the
+   * entry's own namespace. Returns whether it cancelled one.
+   */
   #cancelUploadFor({ namespace }: Entry): boolean {
     const [largest = []] = [...Map.groupBy(this.#entries.values(), entry => entry.namespace).values()].sort(
       (a, b) => totalSizeOf(b) - totalSizeOf(a),

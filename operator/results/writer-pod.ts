@@ -9,6 +9,7 @@ export const resultWriterMounts = [
   { name: 'scratch', mountPath: resultsMounts.scratch },
 ]
 
+/** Returns the volumes for `resultWriterMounts`: a token for this one result, and a scratch folder. */
 export const resultWriterVolumes = (id: string) => [
   {
     name: 'results-token',

@@ -1,15 +1,16 @@
-// Decides which runner may act. Two may live at the same time: a replaced one may not know it yet, for example because its
-// machine cannot reach the API server. The journal's ConfigMap names the runner that holds it, and a later runner takes it over. Every
-// write has the version that was read last, so a replaced runner fails to store its journal, and then ends.
+// Decides which runner may act. Two runners can be alive at once, because a replaced one may not know it yet, for
+// example when its machine cannot reach the API server.
+// The journal's ConfigMap names the runner that holds the run, and a later runner takes it over. Every write is
+// conditional on the version that was read last. So a replaced runner fails to store its journal, and then ends.
 
 import type { Api } from '../runtime/api.ts'
 import { ifFound, isConflict } from '../runtime/api-error.ts'
 import { type ConfigMap, type ObjectName, resources } from '../runtime/resource.ts'
 import type { Intent, Writer } from '../runtime/writer.ts'
 
-/** Annotation with the name of the runner that holds the run. */
+/** This annotation has the name of the runner that holds the run. */
 const HOLDER_ANNOTATION = 'trellis.dev/held-by'
-/** Attempts after conflicts with other writers. */
+/** A write that conflicts with other writers is tried this many times. */
 const MAX_TRIES = 8
 
 /** Another runner has taken over the run: this one must not change anything any more. */
@@ -22,7 +23,7 @@ export interface ClaimOptions {
   readonly writer: Writer
   /** The name of the ConfigMap. */
   readonly name: ObjectName
-  /** The uid of the experiment. A ConfigMap that is left of a deleted experiment of the same name is overwritten. */
+  /** The uid of the experiment. A ConfigMap left over from a deleted experiment of the same name is overwritten. */
   readonly owner: string
   /** The unique name of this runner. */
   readonly holder: string
@@ -52,7 +53,7 @@ export class RunnerClaim {
     }
   }
 
-  /** @throws SupersededError when another runner has it, ApiError, ConnectionError */
+  /** Stores the data. @throws SupersededError if another runner has taken over, ApiError, ConnectionError */
   async write(data: NonNullable<ConfigMap['binaryData']>, signal: AbortSignal): Promise<void> {
     for (let tries = 1; ; tries++) {
       this.#data = data
@@ -60,13 +61,17 @@ export class RunnerClaim {
         return await this.#put(signal)
       } catch (error) {
         if (!isConflict(error) || tries === MAX_TRIES) throw error
-        // This runner still holds it: another program changed a label, or the answer to an earlier write was lost.
+        // If this runner still holds the run, another program has changed a label, or the answer to an earlier write
+        // was lost.
         this.#version = await this.#check(signal)
       }
     }
   }
 
-  /** The stored version; undefined when the ConfigMap was deleted. @throws SupersededError, ApiError, ConnectionError */
+  /**
+   * Checks that this runner still holds the run. Returns the stored version, or undefined if the ConfigMap was deleted.
+   * @throws SupersededError, ApiError, ConnectionError
+   */
   async #check(signal: AbortSignal): Promise<string | undefined> {
     const found = await this.#read(signal)
     const holder = found?.metadata.annotations?.[HOLDER_ANNOTATION]
@@ -85,7 +90,7 @@ export class RunnerClaim {
     const annotations = { ...metadata.annotations, [HOLDER_ANNOTATION]: holder }
     const data = this.#data && { binaryData: this.#data }
     const version = this.#version
-    // Two runners may both find none and create it. The first then learns from its next write that it was replaced.
+    // Two runners may both find no ConfigMap and create it. The first learns from its next write that it was replaced.
     const known = version && { resourceVersion: version }
     const intent = { ...object, ...data, metadata: { ...metadata, annotations, ...known } }
     this.#remember(await writer.apply(resources.configMaps, intent, signal))
@@ -97,6 +102,6 @@ export class RunnerClaim {
   }
 }
 
-/** Returns the data of a ConfigMap, unless it is left of another experiment with the same name. */
+/** Returns the data of a ConfigMap, unless it is left over from another experiment with the same name. */
 export const dataOwnedBy = (owner: string | undefined, { metadata, binaryData }: ConfigMap): ConfigMap['binaryData'] =>
   metadata.ownerReferences?.some(({ uid }) => uid === owner) ? binaryData : undefined

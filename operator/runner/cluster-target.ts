@@ -1,4 +1,5 @@
-// The chaos runner's ChaosTarget for a testnet of pods.
+// Builds the `ChaosTarget` through which the runner acts on a testnet of pods. It also chooses the *injector*, which
+// applies the link rules of the run: the kernel through the net agents, or the nodes themselves in userspace.
 
 import type { Lack, Lacks } from '../../api/abilities.ts'
 import { SUPERVISOR_PORT } from '../../api/cluster/pod-supervisor.ts'
@@ -52,12 +53,12 @@ import { SelectedPods } from './selected/pods.ts'
 import type { RunInput, Secrets } from './stored.ts'
 import { changesSince, followChanges } from './testnet-changes.ts'
 
-/** Address for nodes without a pod: connections are refused at once and reach no other pod. */
+/** A node without a pod gets this address, at which connections are refused immediately and reach no other pod. */
 const NOWHERE = '127.0.0.1'
 const NOWHERE_PORT = 1
-/** Short, because the pod is to be killed. */
+/** A deleted pod gets only this short grace period, because the fault is meant to kill it. */
 const POD_GRACE_SECONDS = 1
-/** Long, because an agent on a busy machine may be slow. */
+/** This timeout is long, because a net agent on a busy machine may be slow. */
 const PREFLIGHT_TIMEOUT_MS = 15_000
 
 const NO_AGENTS: Lack = { reason: 'the cluster has no net agents', fix: INSTALL_AGENTS }
@@ -70,12 +71,12 @@ const KEEPS_ADDRESSES: Lack = {
 export interface ClusterTargetOptions {
   readonly api: Api
   readonly namespace: string
-  readonly given: RunInput
+  readonly input: RunInput
   readonly secrets: Secrets
   readonly pods: NodePods
   /** The port of the net agent on every machine; undefined in a cluster without agents. */
   readonly agentPort?: number | undefined
-  /** The injector of a lost runner, whose rows are to be ended. */
+  /** The injector that a lost runner has used. It is set when this runner only ends that runner's link rules. */
   readonly before?: InjectorChoice['fidelity'] | undefined
   /** Ends the background work. */
   readonly signal: AbortSignal
@@ -88,22 +89,22 @@ export interface ClusterTarget {
   readonly choice: InjectorChoice
 }
 
-/** Asks every net agent which rules its kernel supports. */
+/** Returns the target and the chosen injector. To choose, it asks the net agents which rules their kernels support. */
 export async function clusterTarget(options: ClusterTargetOptions): Promise<ClusterTarget> {
-  const { api, namespace, given, secrets, pods, signal } = options
-  const { experiment, expanded, stored, endsBy } = given
+  const { api, namespace, input, secrets, pods, signal } = options
+  const { experiment, expanded, stored, endsBy } = input
   const hostOf = (node: string): string => pods.of(node)?.ip ?? ''
   const selected = pods instanceof SelectedPods ? pods : undefined
   const url = (node: string, port: number): string => {
     const pod = (selected?.observers ?? pods).of(node)
     return pod ? `http://${inUrl(pod.ip)}:${port}` : `http://${NOWHERE}:${NOWHERE_PORT}`
   }
-  const facts = testnetFacts(expanded, lacksOf(given.testnet, 'cluster'), hostOf, given.startedAt)
+  const facts = testnetFacts(expanded, lacksOf(input.testnet, 'cluster'), hostOf, input.startedAt)
   const readers = new CompactReaders()
   const endpoints = processesIn(expanded).map(
     ({ name }): NodeEndpoint => ({
       name,
-      // A replaced pod has another address.
+      // These are getters, because a replaced pod has another address.
       get statusUrl() {
         return url(name, ports.http)
       },
@@ -115,20 +116,18 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     }),
   )
   const run = stored.metadata.uid ?? stored.metadata.name
-  const {
-    agentPort,
-    given: { direct },
-  } = options
+  const { agentPort } = options
+  const { direct } = input
   const clientOf = agentClients(pods, agentPort ?? NOWHERE_PORT, endsBy)
   const noAgents =
-    given.testnet.spec.chaos?.kernel === false ? OPTED_OUT : agentPort === undefined ? NO_AGENTS : undefined
+    input.testnet.spec.chaos?.kernel === false ? OPTED_OUT : agentPort === undefined ? NO_AGENTS : undefined
   if (direct && !noAgents) await installGates(expanded, pods, clientOf, signal)
   const needed = rowsNeeded(experiment, facts)
   const choose = async (): Promise<InjectorChoice> => {
-    // A node that joins later has no pod yet. It will have an agent if the others do.
+    // A node that joins later has no pod yet. It will have a net agent if the other nodes do.
     const late = new Set(facts.nodes.filter(({ name, joins }) => joins && !pods.of(name)).map(({ name }) => name))
-    const there = new Map([...needed].filter(([node]) => !late.has(node)))
-    const wanted = experiment.injector === 'userspace' ? [] : [...there]
+    const neededNow = new Map([...needed].filter(([node]) => !late.has(node)))
+    const wanted = experiment.injector === 'userspace' ? [] : [...neededNow]
     const found = await Promise.all(
       wanted.map(([node, rows]) =>
         noAgents
@@ -143,15 +142,15 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     // As on one machine, the fidelity of direct connections is `kernel`, also in a run without faults on links.
     return chooseInjector(
       (direct || selected) && experiment.injector === 'auto' ? 'kernel' : experiment.injector,
-      there,
+      neededNow,
       found,
     )
   }
-  const asked = performance.now()
+  const choosingSince = performance.now()
   const choice = options.before ? { fidelity: options.before, reasons: [] } : await choose()
   const ids = experiment.faults.map(({ name }) => rowId(experiment.name, name))
   const byKernel = choice.fidelity === 'kernel'
-  const start = new CommonStart(needed.size, performance.now() - asked)
+  const start = new CommonStart(needed.size, performance.now() - choosingSince)
   const linksOf = podLinks(
     {
       hostOf,
@@ -166,13 +165,16 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
       client: clientOf(node),
       place: () => pods.of(node)?.uid,
       run,
-      // A node that gets no rows may have no agent.
+      // A node that gets no link rules may have no net agent.
       ids: byKernel && needed.has(node) ? ids : [],
       startOf: row => start.of(row),
     })
   const { history } = pods
   const supervisors = new PodControl({
-    podOf: node => pods.of(node) && { uid: pods.of(node)!.uid, url: url(node, SUPERVISOR_PORT) },
+    podOf: node => {
+      const pod = pods.of(node)
+      return pod && { uid: pod.uid, url: url(node, SUPERVISOR_PORT) }
+    },
     adminToken: secrets.adminToken,
     stopsWithinMs: longestStopMs(expanded),
     history,
@@ -182,10 +184,10 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     history,
     stop: options.stop,
     endsBy,
-    commandWith: otherCommands(given, secrets, namespace),
+    commandWith: otherCommands(input, secrets, namespace),
     imageIn: (node, release) => {
-      const { spec } = given.testnet
-      const own = given.expanded.nodes.find(({ name }) => name === node)
+      const { spec } = input.testnet
+      const own = input.expanded.nodes.find(({ name }) => name === node)
       const group = spec.groups.find(({ name }) => name === own?.group)
       return group && groupImage(spec, { ...group, release })
     },
@@ -251,7 +253,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     }
   })
   const usesOthers = (name: string) => expanded.uses?.some(({ by }) => (by ? by === name : isNodeName(name)))
-  const begun = { names: expanded.nodes.map(({ name }) => name), generation: given.testnetGeneration }
+  const begun = { names: expanded.nodes.map(({ name }) => name), generation: input.testnetGeneration }
   const readTestnet = () => api.get(testnets, { namespace, name: facts.name }, signal)
   const changes = followChanges(async () => changesSince(begun, await readTestnet()), signal)
   const target = buildTarget(nodes, {
@@ -264,7 +266,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
     stopsWithinMs: longestStopMs(expanded),
     changes: () => [...(selected?.interruptions ?? []), ...changes],
     images: () => pods.images.all,
-    gone: () => whyGone(api, namespace, facts, given.testnetUid, signal),
+    gone: () => whyGone(api, namespace, facts, input.testnetUid, signal),
   })
   return { target, choice }
 }
@@ -307,7 +309,7 @@ async function deletePod(
   { namespace, name, uid }: { readonly namespace: string; readonly name: string; readonly uid: string },
   signal: AbortSignal,
 ): Promise<void> {
-  // By uid, so that its replacement is not deleted too.
+  // The deletion is conditional on the uid, so that it cannot hit the pod's replacement.
   const body = {
     apiVersion: 'v1',
     kind: 'DeleteOptions',
@@ -317,7 +319,10 @@ async function deletePod(
   await api.send({ method: 'DELETE', path: objectPath(resources.pods, { namespace, name }), body, signal })
 }
 
-/** The kubelet restarts the container, and the pod keeps its address and data. */
+/**
+ * Gives the node another image, or its own with null. The kubelet restarts the container, and the pod keeps its address
+ * and data.
+ */
 async function changeImage(
   api: Api,
   namespace: string,

@@ -1,5 +1,5 @@
-// One run in a cluster, from reading the stored experiment to writing its final status. If an earlier runner has begun the run,
-// this one only lifts what that has left, and judges its journal.
+// Carries out one run in a cluster, from reading the stored experiment to writing its final status. If an earlier
+// runner has begun the run, this one only lifts the faults that are left, and judges the journal.
 
 import { selectsPods } from '../../api/cluster/pod-members.ts'
 import { endPhases } from '../../api/cluster/status.ts'
@@ -20,6 +20,7 @@ import type { ChaosTarget, Commands } from '../../chaos/target/target.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { openRoutes } from '../../clients/families/bridges.ts'
 import { pause } from '../../foundation/async/pause.ts'
+import { required } from '../../foundation/required.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { bridgesIn, resolveRun } from '../../testnet/experiments/experiment-parts.ts'
@@ -65,24 +66,27 @@ import { InvalidInputError, type RunInput, readRunInput, readSecrets, type Secre
 import { storedScript } from './stored-script.ts'
 import { withRetry } from './with-retry.ts'
 
-/** Field manager of the fields that runners apply. */
+/** Runners apply their fields under this field manager. */
 export const RUNNER_FIELD_MANAGER = 'trellis-runner'
 const READ_WITHIN_MS = 30_000
-/** Limits the request whether the run was aborted or deleted, which delays the end of the faults. */
+/** The request whether the run was aborted or deleted has this short limit, because it delays the end of the faults. */
 const ASK_WITHIN_MS = 2_000
-/** The time for keeping the evidence. A runner that has to end has less, and the status must be written before the run's deadline. */
+/**
+ * Storing the evidence may take this long, and less if the runner has to end. The status must also be written before
+ * the run's deadline.
+ */
 const KEEP_WITHIN_MS = { usual: 300_000, ending: 15_000 }
 const LIFT_WITHIN_MS = 30_000
 
 export interface StoredRunOptions {
   readonly api: Api
-  /** Name of the experiment. */
+  /** The namespace and name of the experiment. */
   readonly name: ObjectName
-  /** Uid of the experiment that this process was started for; any experiment of that name when undefined. */
+  /** The uid of the experiment for which this process was started. If undefined, any experiment of that name is run. */
   readonly uid: string | undefined
   /** The unique name of this runner: that of its pod. */
   readonly holder: string
-  /** Mount point of the testnet's Secret. */
+  /** The folder in which the testnet's Secret is mounted. */
   readonly secretFolder: string
   /** The port of the net agent on every machine; undefined in a cluster without agents. */
   readonly agentPort?: number | undefined
@@ -100,20 +104,20 @@ export interface StoredRunOptions {
 }
 
 /**
- * This process has to end immediately and leave the run to its successor: it is evicted before the first fault, another runner has
- * replaced it, or it cannot store its journal.
+ * This process has to end immediately and leave the run to its successor. That happens when it is evicted before the
+ * first fault, when another runner has replaced it, or when it cannot store its journal.
  */
 export class HandOverError extends Error {
   override readonly name = 'HandOverError'
 }
 
 /**
- * Resolves when the final status is written, whatever the verdict.
- * @throws HandOverError, ApiError, ConnectionError and what reading the secrets throws
+ * Runs the stored experiment, and resolves when its final status is written, whatever the verdict.
+ * @throws HandOverError, ApiError, ConnectionError, and the errors of reading the secrets.
  */
 export async function runStored(options: StoredRunOptions): Promise<void> {
   const { api, name, uid, log } = options
-  // Separate from `stop`, because lifting faults and writing the status continue after the run was stopped.
+  // This is separate from `stop`, because lifting faults and writing the status continue after the run was stopped.
   const closed = new AbortController()
   const { signal } = closed
   const writer = new Writer(api, { check: () => signal }, RUNNER_FIELD_MANAGER)
@@ -142,7 +146,7 @@ export async function runStored(options: StoredRunOptions): Promise<void> {
       if (state.isAborted) ending.abort(options.stop.reason)
       else if (state.hasBegun) ending.abort(new Error("the runner's pod was evicted or deleted"))
       else {
-        // The journal may already prove a crash.
+        // The journal is stored first, because it may already prove a crash.
         if (storage.isHeld) await orLeave(storage.flush(signal))
         abandon('it was stopped before it injected a fault, so it leaves the run to another runner')
       }
@@ -153,7 +157,8 @@ export async function runStored(options: StoredRunOptions): Promise<void> {
     const orLeave = (storing: Promise<void>, liftMs = 0): Promise<void> =>
       storing.catch(async error => {
         const reason = `the journal could not be stored: ${(error as Error).message}`
-        // There may be no successor to lift the faults: a deleted experiment takes the rights of its runner with it.
+        // This runner lifts its faults itself, because there may be no successor. A deleted experiment takes the rights
+        // of its runner with it.
         if (!(error instanceof SupersededError)) {
           ending.abort(new Error(reason))
           await pause(liftMs, signal)
@@ -195,7 +200,7 @@ function faultReporter(
   }
 }
 
-/** False when the run was aborted or deleted; undefined when that is not known. */
+/** Returns whether the run should go on: false if it was aborted or deleted, and undefined if that is not known. */
 async function isWanted(api: Api, { metadata }: StoredExperiment, signal: AbortSignal): Promise<boolean | undefined> {
   try {
     const asked = AbortSignal.any([signal, AbortSignal.timeout(ASK_WITHIN_MS)])
@@ -214,9 +219,9 @@ interface RunState {
   isAborted: boolean
   testnetGone: boolean
   traffic?: JournalProgress['traffic']
-  /** The verdict so far of a soak. */
+  /** The verdict on the rounds of a soak test so far. */
   soFar?: Verdict
-  /** They are added to the final message. */
+  /** These notes are added to the final message. */
   readonly notes: string[]
 }
 
@@ -227,7 +232,10 @@ interface RunParts extends StoredRunOptions {
   readonly writer: Writer
   readonly signal: AbortSignal
   readonly state: RunState
-  /** Waits for a write of the journal. If that fails, it never resolves, and this runner has `liftMs` to end its faults. */
+  /**
+   * Waits for a write of the journal. If the write fails, the promise never resolves, and this runner hands the run
+   * over after it has had `liftMs` to end its faults.
+   */
   readonly orLeave: (storing: Promise<void>, liftMs?: number) => Promise<void>
 }
 
@@ -267,21 +275,23 @@ async function runToItsEnd(stored: StoredExperiment, parts: RunParts): Promise<v
     await storage.clear(signal).catch(error => log.warn('the journal stays in ConfigMaps', { error: String(error) }))
 }
 
-/** Whether a lost runner has neither begun the faults nor proved anything. */
+/**
+ * Returns whether the run may begin again, because the lost runner has neither begun the faults nor proved a failure.
+ */
 const mayBeginAgain = (record: RunRecord): boolean =>
   !record.steady && record.cutOffAt !== undefined && judge(record).result !== 'failed'
 
 /** Reads the input of the run, and begins its evidence. */
 async function openRun({ api, name, secretFolder, evidence }: RunParts, signal: AbortSignal) {
   const inputs = await withRetry(READ_WITHIN_MS, signal, () => readRunInput(api, name, signal))
-  const given = inputs[0]!
+  const input = required(inputs[0], 'the first testnet')
   const chains = await Array.fromAsync(inputs, async (own, index) => ({
-    given: own,
+    input: own,
     secrets: await readSecrets(index > 0 ? otherSecretDir(secretFolder, own.expanded.name) : secretFolder),
   }))
-  const testnet = joinTestnets(chains.map(each => each.given.testnet))
-  const document = documentOf(checkStoredExperiment(given.stored).valid!)
-  const experiment = { ...document, spec: { ...document.spec, seed: given.experiment.seed } }
+  const testnet = joinTestnets(chains.map(each => each.input.testnet))
+  const document = documentOf(required(checkStoredExperiment(input.stored).valid, 'the checked experiment'))
+  const experiment = { ...document, spec: { ...document.spec, seed: input.experiment.seed } }
   const run = evidence.open({ testnet, experiment, secrets: chains.map(({ secrets }) => secrets.adminToken) })
   return { chains, experiment, testnet, run }
 }
@@ -300,16 +310,14 @@ async function finishLostRun(
     state.notes.push(`its testnet could not be read: ${(error as Error).message}`)
   })
   if (opened && record.cutOffAt !== undefined)
-    await Promise.all(
-      testnetsIn(record).map((own, index) => cleanUp(own, { ...opened.chains[index]!, isTruncated }, parts)),
-    )
+    await Promise.all(testnetsIn(record).map((own, index) => cleanUp(own, opened.chains[index], isTruncated, parts)))
   await released
   const run = opened?.run ?? { conclude: async () => judge(record) }
-  // The runners before this one may have run out of memory over the report.
+  // After several lost runners the report is skipped, because they may have run out of memory while writing it.
   return await conclude(stored, run, { record, journal, isVerdictOnly: successors > 2 }, parts)
 }
 
-/** Returns the status of a run that could not begin. @throws the error if it has another meaning */
+/** Returns the status of a run that could not begin. It throws the error again if that is not a refusal. */
 function statusOfRefusal(error: unknown, stop: AbortSignal): RunnerStatus {
   if (stop.aborted && error === stop.reason)
     return {
@@ -322,21 +330,22 @@ function statusOfRefusal(error: unknown, stop: AbortSignal): RunnerStatus {
   throw error
 }
 
-async function openTarget(given: RunInput, secrets: Secrets, parts: RunParts, before?: 'kernel' | 'userspace') {
+async function openTarget(input: RunInput, secrets: Secrets, parts: RunParts, before?: 'kernel' | 'userspace') {
   const { api, agentPort, signal, stop } = parts
   const { namespace = '' } = parts.name
-  const onLeaving = parts.onPodLeaving?.(given.expanded.name)
-  const pods = selectsPods(given.testnet.spec)
-    ? new SelectedPods({ api, namespace, given, ...secrets, onLeaving })
-    : new PodAddresses(api, namespace, withBridgePods(given), onLeaving, memoryLimitsOf(given))
+  const onLeaving = parts.onPodLeaving?.(input.expanded.name)
+  const pods = selectsPods(input.testnet.spec)
+    ? new SelectedPods({ api, namespace, input, ...secrets, onLeaving })
+    : new PodAddresses(api, namespace, withBridgePods(input), onLeaving, memoryLimitsOf(input))
   await pods.start(signal)
-  return { pods, ...(await clusterTarget({ api, namespace, given, secrets, pods, agentPort, signal, stop, before })) }
+  return { pods, ...(await clusterTarget({ api, namespace, input, secrets, pods, agentPort, signal, stop, before })) }
 }
 
 /** Ends the faults and the commands of a lost runner. A failure becomes a note, because all of them also end by themselves. */
 async function cleanUp(
   record: RunRecord,
-  { given, secrets, isTruncated }: { given: RunInput; secrets: Secrets; isTruncated: boolean },
+  chain: { input: RunInput; secrets: Secrets } | undefined,
+  isTruncated: boolean,
   parts: RunParts,
 ): Promise<void> {
   const { api, writer, name, state, log, signal } = parts
@@ -344,9 +353,10 @@ async function cleanUp(
   const stop = AbortSignal.timeout(LIFT_WITHIN_MS)
   try {
     await deleteCommandPods(api, writer, name, signal)
+    const { input, secrets } = required(chain, 'a testnet of the journal')
     const { experiment, injector } = record
     const before = injector === 'kernel' ? injector : 'userspace'
-    const { target } = await openTarget({ ...given, experiment }, secrets, { ...parts, stop }, before)
+    const { target } = await openTarget({ ...input, experiment }, secrets, { ...parts, stop }, before)
     const stuck = await liftLeftovers(record, target, stop, isTruncated)
     if (stuck.length > 0) state.notes.push(`the faults of ${listed(stuck)} could not be lifted, and end as planned`)
   } catch (error) {
@@ -371,33 +381,36 @@ async function carryOut(stored: StoredExperiment, opened: OpenedRun, parts: RunP
   return await storeEvidence(stored, status, timeToKeep(stored, parts).inTime, parts)
 }
 
-/** Finds the pods, and returns the function that records a run on them. That resolves when its whole journal is stored. */
+/**
+ * Finds the pods, and returns the function that records a run on them. That function resolves when the whole journal is
+ * stored.
+ */
 async function prepareRecording({ experiment, testnet, ...opened }: OpenedRun, parts: RunParts) {
   const { api, images = [], meters, status, storage, state, stop, signal } = parts
   const { namespace = '' } = parts.name
-  const { given } = opened.chains[0]!
-  if (Date.now() >= given.endsBy)
-    throw new InvalidInputError(`the run did not begin before its deadline, ${given.stored.status?.plan?.endsBy}`)
+  const { input } = required(opened.chains[0], 'the first testnet')
+  if (Date.now() >= input.endsBy)
+    throw new InvalidInputError(`the run did not begin before its deadline, ${input.stored.status?.plan?.endsBy}`)
   const script = storedScript(
     api,
-    { stored: given.stored, resolve: faults => resolveRun(experiment, testnet, faults) },
+    { stored: input.stored, resolve: faults => resolveRun(experiment, testnet, faults) },
     { images, isTrusted: parts.trustsScript === true },
   )
   const hasOpenFaults = script !== undefined || experiment.spec.soak !== undefined
   const all = await Array.fromAsync(opened.chains, chain => openChain(chain, hasOpenFaults, parts))
   // The outputs of services may be secrets, which the journal must know in any case.
-  const needsViews = script || testnet.others || given.expanded.services?.length || usesEndpoints(experiment)
+  const needsViews = script || testnet.others || input.expanded.services?.length || usesEndpoints(experiment)
   const views = needsViews ? await readCommandViews(all, namespace, signal) : []
   const secrets = views[0]?.secrets ?? []
   const commandPods = new CommandPods({
     ...parts,
-    testnet: given.testnet,
+    testnet: input.testnet,
     runner: { namespace, name: parts.holder },
     experiment: parts.name.name,
-    endsBy: given.endsBy,
+    endsBy: input.endsBy,
   })
   const commands = all.map((chain, index) => views[index] && clusterCommands(chain, views[index], commandPods))
-  meters.testnet = given.expanded.name
+  meters.testnet = input.expanded.name
   const flush = (): Promise<void> => {
     state.hasBegun = true
     return parts.orLeave(storage.flush(signal), LIFT_WITHIN_MS)
@@ -405,8 +418,8 @@ async function prepareRecording({ experiment, testnet, ...opened }: OpenedRun, p
   const routes = await openRoutes(bridgesIn(experiment, testnet), bridge => bridgeCommandsInPod(all, bridge))
   const recordOne = async ({ experiment: document, previous, openJournal }: RunToRecord): Promise<RecordedEnd> => {
     const { experiments } = resolveRun(document, testnet)
-    const chains = all.map(({ given, target }, index) => {
-      const values = experiments[index] ?? given.experiment
+    const chains = all.map(({ input, target }, index) => {
+      const values = experiments[index] ?? input.experiment
       return { experiment: values, target: completeTarget(values, target, commands[index], parts) }
     })
     const faults = chains.flatMap(({ experiment }) => experiment.faults.filter(({ elsewhere }) => !elsewhere))
@@ -433,26 +446,30 @@ async function prepareRecording({ experiment, testnet, ...opened }: OpenedRun, p
   return { record: recordOne, close: () => commandPods.close() }
 }
 
-/** Finds the pods of one testnet, and chooses its injector. `hasOpenFaults`: they are known only later. @throws UnsupportedError */
+/**
+ * Finds the pods of one testnet, and chooses its injector. `hasOpenFaults` says that a script or a soak test decides on
+ * the faults later.
+ * @throws UnsupportedError
+ */
 async function openChain(
-  { given, secrets }: { given: RunInput; secrets: Secrets },
+  { input, secrets }: { input: RunInput; secrets: Secrets },
   hasOpenFaults: boolean,
   parts: RunParts,
 ) {
   const { agentPort, log, state } = parts
-  const planned = hasOpenFaults ? { ...given, experiment: withAnyCut(given.experiment) } : given
+  const planned = hasOpenFaults ? { ...input, experiment: withAnyCut(input.experiment) } : input
   const { pods, target, choice } = await openTarget(planned, secrets, parts)
-  const otherBuilds = await findOtherBuilds(given, pods, agentPort)
+  const otherBuilds = await findOtherBuilds(input, pods, agentPort)
   if (otherBuilds.some(({ reason }) => reason === 'StalePods'))
     throw new UnsupportedError(otherBuilds.map(otherBuildsText).join('. Also, '))
   for (const { what } of otherBuilds) state.notes.push(what)
-  const unsupported = whyNoInjector(given, choice)
+  const unsupported = whyNoInjector(input, choice)
   if (unsupported !== undefined) throw new UnsupportedError(unsupported)
   // Without net agents the nodes are expected to inject the faults, and `fidelity` says so.
-  const reasons = agentPort !== undefined && given.testnet.spec.chaos?.kernel !== false ? choice.reasons : []
+  const reasons = agentPort !== undefined && input.testnet.spec.chaos?.kernel !== false ? choice.reasons : []
   if (reasons.length > 0) state.notes.push(`faults are not injected by the kernel: ${reasons.join('; ')}`)
-  log.info('running', { testnet: given.expanded.name, fidelity: choice.fidelity, notes: state.notes })
-  return { given, secrets, pods, target }
+  log.info('running', { testnet: input.expanded.name, fidelity: choice.fidelity, notes: state.notes })
+  return { input, secrets, pods, target }
 }
 
 /** Returns the target with its steps and checks, and with the metrics of the runner. */
@@ -476,7 +493,10 @@ function completeTarget(
   }
 }
 
-/** Judges the run and stores its evidence. Returns the final status, which comes last, because a tool may then delete the experiment. */
+/**
+ * Judges the run, stores its evidence, and returns the final status. The status is written last, because a tool may
+ * then delete the experiment.
+ */
 async function conclude(
   stored: StoredExperiment,
   run: Pick<OpenRun, 'conclude'>,
@@ -491,7 +511,7 @@ async function conclude(
     error =>
       statusRefused('JudgeFailed', `judging the record failed, which is a bug in trellis: ${error.cause ?? error}`, at),
   )
-  // A record that cannot be judged may not give its progress either.
+  // A record that cannot be judged may not yield its progress either.
   if (status.verdict) {
     const progress = { ...progressAtEnd(end.record), traffic: state.traffic }
     events.report(progress, { isRunOver: true })

@@ -1,4 +1,5 @@
-// The script of an experiment in a cluster, which its program publishes in an annotation.
+// Reads the script of an experiment in a cluster. The user's program publishes the state of its script in an
+// annotation.
 import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
 import { SCRIPT_ANNOTATION, type ScriptState, scriptStateSchema } from '../../chaos/experiment/script.ts'
 import type { ScriptSource } from '../../chaos/runner/phases/script.ts'
@@ -13,9 +14,9 @@ const HOW_TO_ALLOW =
   "run it as someone who may create pods and get Secrets in the namespace, with `rbac.commands: true` in the operator's chart"
 
 /**
- * Returns undefined for an experiment without a script. `images`: those that everyone may use. `isTrusted`: whether the
- * admission policy checks the authors of a privileged script.
- * @throws InvalidInputError when the annotation is not a script
+ * Returns the source of the script, or undefined if the experiment has none. `images` lists the images that everyone
+ * may use. `isTrusted` says whether the admission policy checks the authors of a privileged script.
+ * @throws InvalidInputError if the annotation is not a script.
  */
 export function storedScript(
   api: Api,
@@ -24,7 +25,8 @@ export function storedScript(
 ): ScriptSource | undefined {
   if (stored.metadata.annotations?.[SCRIPT_ANNOTATION] === undefined) return undefined
   let state = stateOf(stored)
-  // Anyone may write the script while removing the mark, so both come from the same version of the object.
+  // Anyone who removes the mark for privileged fields may write the script. So the mark and the script must come from
+  // the same version of the object.
   let isPrivileged = hasPrivilegedScript(stored)
   return {
     everyMs: READ_EVERY_MS,

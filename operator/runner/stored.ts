@@ -9,6 +9,7 @@ import { joinTestnets } from '../../api/testnet/several-testnets.ts'
 import { type Testnet, testnetDocument } from '../../api/testnet/testnet.ts'
 import type { Experiment } from '../../chaos/model/values.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
+import { required } from '../../foundation/required.ts'
 import { expand } from '../../testnet/expand.ts'
 import { resolveRun } from '../../testnet/experiments/experiment-parts.ts'
 import type { ExpandedTestnet } from '../../testnet/spec.ts'
@@ -43,7 +44,7 @@ export interface RunInput {
   /** The nodes of a testnet that selects pods. */
   readonly members: readonly PodMember[]
   readonly testnetUid: string
-  /** Generation of the Testnet when this runner started. */
+  /** The generation of the Testnet when this runner started. */
   readonly testnetGeneration: number | undefined
   /** When the testnet was created, milliseconds since the epoch. */
   readonly startedAt: number
@@ -66,10 +67,16 @@ export async function readRunInput(api: Api, name: ObjectName, signal: AbortSign
   const [problem] = problemLines(documents.flatMap(each => checkAmong(each, documents)))
   if (problem) throw new InvalidInputError(`the Testnets of the plan do not fit together: ${problem}`)
   const { experiments: values } = resolveRun(document, joinTestnets(documents))
-  return all.map((own, index) => ({ ...own, stored, experiment: values[index]!, endsBy: Date.parse(plan.endsBy) }))
+  return all.map((own, index) => {
+    const experiment = required(values[index], 'the experiment of testnet', index)
+    return { ...own, stored, experiment, endsBy: Date.parse(plan.endsBy) }
+  })
 }
 
-/** `planned`: the testnet for which the run was planned. A later spec waits until the run is over. */
+/**
+ * Reads one testnet of the run. It uses the spec in `planned` if there is one, because a later spec waits until the run
+ * is over.
+ */
 async function readTestnet(
   api: Api,
   name: ObjectName,
@@ -84,7 +91,8 @@ async function readTestnet(
   const checked = checkStored(isPlanned ? { ...found, spec: tryParseJson(planned.spec) } : found)
   if (!checked.valid) throw new InvalidInputError(`testnet ${name.name} is invalid: ${checked.problems.join('; ')}`)
   const { metadata, spec } = checked.valid
-  // Someone may have written the plan who may not change the Testnet, and its texts reach the commands of bridges.
+  // The plan's spec must be checked, because its texts reach the commands of bridges, and its author may not be allowed
+  // to change the Testnet.
   if (isLinked && !specDigestsOf(found).includes(specDigest(spec)))
     throw new InvalidInputError(
       `the plan has a spec that Testnet ${name.name} does not have: create the experiment again`,

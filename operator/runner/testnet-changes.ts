@@ -10,7 +10,10 @@ import { EXPERIMENT_RUNNING } from '../testnet/planning/experiment-hold.ts'
 import { checkStored } from '../testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../testnet/world.ts'
 
-/** The operator has not acted on the spec of that generation yet, or lets it wait until the experiment is over. */
+/**
+ * Returns whether the spec of that generation has had no effect yet: the operator has not acted on it, or holds it back
+ * until the experiment is over.
+ */
 function isUnchanged(generation = 0, { conditions = [] }: TestnetStatus = {}): boolean {
   const provisioned = conditions.find(({ type }) => type === 'Provisioned')
   if (!provisioned) return false
@@ -22,7 +25,7 @@ type Change = { readonly node: string; readonly change: NonNullable<Interruption
 /** A runner has no right to watch Testnets, so it reads its own this often. */
 const READ_EVERY_MS = 2_000
 
-/** `names` and `generation`: its nodes and the generation of its spec when the run began. */
+/** Returns how the Testnet has changed since the run began with the nodes `names` and the spec of `generation`. */
 export function changesSince(
   { names, generation }: { readonly names: readonly string[]; readonly generation: number | undefined },
   { metadata, spec, status }: StoredTestnet,
@@ -39,7 +42,10 @@ export function changesSince(
   return changes.length > 0 ? changes : [whole]
 }
 
-/** Reads the changes until the signal aborts. Returns their growing list, each dated at the last reading without it. */
+/**
+ * Polls the changes until the signal aborts. Returns a list that keeps growing. Each change has the time of the last
+ * poll that did not show it.
+ */
 export function followChanges(read: () => Promise<Change[]>, signal: AbortSignal): readonly Interruption[] {
   const found: Interruption[] = []
   async function follow(): Promise<void> {

@@ -5,7 +5,10 @@ import { ApiError, ConnectionError } from '../runtime/api-error.ts'
 
 const backoff = { baseMs: 200, maxMs: 3_000 }
 
-/** Resolves with the result of `work`. @throws its last error when a retry cannot help or the time is over */
+/**
+ * Retries `work` with backoff, and resolves with its result. @throws Its last error, if a retry cannot help or the time
+ * is over.
+ */
 export async function withRetry<T>(withinMs: number, signal: AbortSignal, work: () => Promise<T>): Promise<T> {
   const deadline = performance.now() + withinMs
   for (let failures = 1; ; failures++) {

@@ -50,22 +50,23 @@ export const ifFound = <T>(request: Promise<T>): Promise<T | undefined> =>
   request.catch(error => (isNotFound(error) ? undefined : Promise.reject(error)))
 
 export const isConflict = (error: unknown): boolean => error instanceof ApiError && error.status === 409
-/** The resource version is no longer in the server's history. */
+/** Returns whether the requested resource version is no longer in the server's history. */
 export const isGone = (error: unknown): boolean =>
   error instanceof ApiError && (error.status === 410 || error.reason === 'Expired')
 
 /**
- * Status codes for which repeating the same request is useless. 403 is not among them, because quotas and roles may change.
+ * Repeating a request is useless after these status codes. 403 is not among them, because quotas and roles may change.
  */
 const terminal = new Set([400, 405, 406, 413, 415, 422])
 
 /** The server answers an apply with an unknown field with status 500, although the request is wrong. */
 const UNTYPED = 'failed to create typed patch object'
 
+/** Returns whether it is useless to repeat the request that has failed with this error. */
 export const isTerminal = (error: unknown): boolean =>
   error instanceof ApiError && (terminal.has(error.status) || error.message.includes(UNTYPED))
 
-/** The error for an answer's status code and body. The body is a metav1.Status unless a proxy answered. */
+/** Returns the error for an answer's status code and body. The body is a metav1.Status, unless a proxy answered. */
 export function apiError(status: number, body: unknown, retryAfter: number | undefined): ApiError {
   const plain: Record<string, unknown> = typeof body === 'object' && body !== null ? { ...body } : {}
   const details = (plain.details ?? {}) as { causes?: readonly StatusCause[]; retryAfterSeconds?: number }
@@ -77,13 +78,13 @@ export function apiError(status: number, body: unknown, retryAfter: number | und
   })
 }
 
-/** Errors of a server that restarts. */
+/** Returns whether the error is temporary, like those of a server that restarts. */
 export const isPassing = (error: unknown): boolean =>
   error instanceof ConnectionError || (error instanceof ApiError && error.status >= 500)
 
 /**
- * Status codes of validation, admission, quota and RBAC. 404 (the namespace was deleted) and 409 (a conflict) are
- * temporary.
+ * Validation, admission, quotas and RBAC refuse with these status codes. 404 (the namespace was deleted) and 409 (a
+ * conflict) are left out, because they are temporary.
  */
 const refusals = new Set([400, 403, 405, 406, 413, 415, 422])
 const refusalMessages = ['failed calling webhook', 'failed to create typed patch object']

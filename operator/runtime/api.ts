@@ -13,13 +13,13 @@ import { type Exchange, type HttpAnswer, Transport } from './transport.ts'
  * A request that takes longer counts as failed, because half-open sockets never answer. The API server's own limit is 60 s.
  */
 const REQUEST_TIMEOUT_MS = 30_000
-/** A page of 500 pods is about 5 MB. */
+/** An answer may have this many bytes. A page of 500 pods is about 5 MB. */
 const MAX_API_ANSWER_BYTES = 64 * 1024 * 1024
-/** etcd refuses objects above 1.5 MiB, and their JSON is longer. */
+/** A watch event may have this many bytes. etcd refuses objects above 1.5 MiB, but their JSON is longer. */
 const MAX_EVENT_BYTES = 8 * 1024 * 1024
 
 export interface Selection {
-  /** All namespaces when absent. */
+  /** Without a namespace, the selection covers all namespaces. */
   readonly namespace?: string | undefined
   readonly labelSelector?: string | undefined
   readonly fieldSelector?: string | undefined
@@ -28,7 +28,7 @@ export interface Selection {
 export interface Page<T> {
   readonly items: T[]
   readonly resourceVersion: string
-  /** Absent on the last page. */
+  /** The token for the next page. It is absent on the last page. */
   readonly continue?: string
 }
 
@@ -62,7 +62,7 @@ export class Api {
     return (await this.send({ method: 'GET', path: objectPath(kind, name), signal })) as T
   }
 
-  /** One page of a consistent list; `token` continues an earlier one. */
+  /** Returns one page of a consistent list. `token` is the `continue` of the previous page. */
   async page<T extends KubeObject>(
     kind: ApiResource<T>,
     { namespace, ...selectors }: Selection,
@@ -172,7 +172,7 @@ export class Api {
 const errorOf = ({ status, headers }: HttpAnswer, body: unknown) =>
   apiError(status, body, retryAfterMs(headers['retry-after'], Date.now()))
 
-/** The parsed body; undefined when it is not JSON. */
+/** Returns the parsed body, or undefined if it is not JSON. */
 const bodyOf = async (answer: HttpAnswer): Promise<unknown> => tryParseJson(await answerText(answer))
 
 /** Reads the whole body. @throws ConnectionError when it is cut or too long */

@@ -1,16 +1,19 @@
-// metav1 conditions. Pure: the time is an argument.
+// Builds the conditions in the status of a Kubernetes object (metav1.Condition). Pure: the time is an argument.
 import { type Condition, conditionMessage } from '../../api/cluster/conditions.ts'
 
 export type ConditionContent = Pick<Condition, 'status' | 'reason' | 'message'>
 
-/** Limits of metav1.Condition. */
+/** metav1.Condition limits the length and the form of a reason. */
 const MAX_REASON = 1_024
 const REASON = /^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$/
 
 /** Returns the time as a condition stores it: RFC 3339, in whole seconds. */
 export const transitionTime = (time: number): string => `${new Date(time).toISOString().slice(0, 19)}Z`
 
-/** Returns the conditions with this content. A transition time changes only with the status. `now`: milliseconds since the epoch. */
+/**
+ * Returns the conditions with this content. A transition time changes only with the status. `now` is in milliseconds
+ * since the epoch.
+ */
 export function withConditions(
   previous: readonly Condition[],
   contents: readonly (ConditionContent & { readonly type: string })[],

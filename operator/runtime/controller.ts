@@ -1,10 +1,12 @@
+// Runs a reconcile function on the keys of a work queue, with a bounded number of workers and with retries, as
+// controller-runtime does. A key is the `namespace/name` of an object.
 import { isTerminal, NotLeaderError } from './api-error.ts'
 import type { RuntimeMetrics } from './metrics.ts'
 import { QueueState } from './queue-state.ts'
 
-/** The wait of a key whose writes were refused because the lease had lapsed. */
+/** A key is retried after this time if its writes were refused because the lease had lapsed. */
 const LAPSED_RETRY_MS = 2_000
-/** Keys processed at the same time. */
+/** By default, this many keys are processed at the same time. */
 const DEFAULT_CONCURRENCY = 4
 /** A reconciliation that takes longer is aborted; otherwise one lost answer could block its key forever. */
 const RECONCILE_TIMEOUT_MS = 120_000
@@ -18,7 +20,7 @@ export interface ControllerOptions {
   readonly name: string
   /**
    * Brings the state nearer to the object's spec. Errors are retried with backoff, except for terminal ones. The signal
-   * aborts when it takes too long; a process that ends lets it finish.
+   * aborts if the reconciliation takes too long, but not when the process shuts down.
    */
   readonly reconcile: (key: string, signal: AbortSignal) => Promise<ReconcileResult>
   readonly metrics: RuntimeMetrics
@@ -33,7 +35,7 @@ export class Controller {
   readonly #options: ControllerOptions
   readonly #queue: QueueState
   readonly #running = new Set<Promise<void>>()
-  /** Keys being processed that are not small. */
+  /** The number of keys in progress that are not small. */
   #large = 0
   #signal: AbortSignal | undefined
   #timer: NodeJS.Timeout | undefined
@@ -46,7 +48,7 @@ export class Controller {
     options.metrics.maxConcurrent.set({ controller: this.name }, options.concurrency ?? DEFAULT_CONCURRENCY)
   }
 
-  /** May be called before `run`, and after its end, when it has no effect. */
+  /** Queues the key. It may be called before `run`, and has no effect after `run` has ended. */
   add(key: string): void {
     if (this.#queue.add(key, performance.now())) this.#options.metrics.queueAdds.inc({ name: this.name })
     this.#turn()
@@ -68,7 +70,7 @@ export class Controller {
     while (this.#running.size > 0) await Promise.all(this.#running)
   }
 
-  /** Sets the gauges that change with time; to be called before a scrape. */
+  /** Sets the gauges that change with time. Call it before a scrape. */
   observe(): void {
     const { metrics } = this.#options
     const times = [...this.#queue.working.values()].map(since => (performance.now() - since) / 1_000)
@@ -135,7 +137,7 @@ export class Controller {
     } catch (error) {
       // The new leader does the work, and an abort at the end of the process is not a failure.
       if (signal.aborted) return
-      // This process may get its lease back.
+      // The key is kept, because this process may get its lease back.
       if (error instanceof NotLeaderError) return void this.#queue.addAt(key, performance.now() + LAPSED_RETRY_MS)
       metrics.reconciles.inc({ controller, result: 'error' })
       metrics.reconcileErrors.inc({ controller })

@@ -7,7 +7,7 @@ import { StartError } from './start-error.ts'
 
 const SERVICE_ACCOUNT_TOKEN = '/var/run/secrets/kubernetes.io/serviceaccount/token'
 
-/** @throws StartError that says what is missing and how to fix it */
+/** Loads the address and the credentials. @throws A StartError that says what is missing and how to fix it. */
 export function credentials(): KubeConfig {
   const config = new KubeConfig()
   const { KUBECONFIG, KUBERNETES_SERVICE_HOST } = process.env

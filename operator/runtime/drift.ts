@@ -3,17 +3,21 @@ import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
 import type { KubeObject } from './resource.ts'
 
-/** Annotation with the digest of what was last applied. It detects removed fields, which a comparison cannot. */
+/**
+ * This annotation has the digest of the *intent*, the object as it was last applied. It reveals removed fields, which a
+ * comparison cannot.
+ */
 export const INTENT_ANNOTATION = 'trellis.dev/intent'
 
-/** The intent with its own digest as an annotation. */
+/** Returns the intent with its own digest as an annotation. */
 export function marked<T extends KubeObject>(intent: T): T {
   const annotations = { ...intent.metadata.annotations, [INTENT_ANNOTATION]: digest(intent) }
   return { ...intent, metadata: { ...intent.metadata, annotations } }
 }
 
 /**
- * True only when applying the marked intent would change nothing. May be false by mistake, which costs one needless write.
+ * Returns true only if applying the marked intent would change nothing. It may return false by mistake, which costs one
+ * needless write.
  */
 export function matchesIntent(stored: KubeObject, intent: KubeObject): boolean {
   const mark = intent.metadata.annotations?.[INTENT_ANNOTATION]
@@ -21,8 +25,8 @@ export function matchesIntent(stored: KubeObject, intent: KubeObject): boolean {
 }
 
 /**
- * True when `stored` has all values of `wanted`; it may have more, such as defaults. Lists are compared item by item. Empty
- * lists and objects count as absent, as on the API server.
+ * Returns whether `stored` has all values of `wanted`. It may have more, such as defaults. Lists are compared item by
+ * item. Empty lists and objects count as absent, as on the API server.
  */
 export function covers(stored: unknown, wanted: unknown): boolean {
   if (isEmpty(wanted)) return isEmpty(stored)
@@ -40,7 +44,7 @@ export function covers(stored: unknown, wanted: unknown): boolean {
 const isEmpty = (value: unknown): boolean =>
   value === undefined || (typeof value === 'object' && value !== null && Object.keys(value).length === 0)
 
-/** A digest that does not depend on the order of fields. */
+/** Returns a digest of the value that does not depend on the order of its fields. */
 export const digest = (value: unknown): string => bytesToHex(sha256(utf8ToBytes(canonical(value)))).slice(0, 32)
 
 function canonical(value: unknown): string {

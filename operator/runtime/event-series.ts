@@ -6,17 +6,20 @@ export interface ObjectEvent {
   /** Uid of the object that the event is about. */
   readonly uid: string
   readonly type: 'Normal' | 'Warning'
-  /** CamelCase. */
+  /** The reason is one word in CamelCase. */
   readonly reason: string
   /** A text for people; 1,024 bytes are kept. */
   readonly note: string
 }
 
-/** Event series remembered. */
+/** At most this many series of events are remembered. */
 export const MAX_SERIES = 1_024
 /** A series ends after so long without a new event, as in client-go. */
 export const SERIES_MS = 6 * 60_000
-/** Events about one object that may be written at once; later ones are limited by a rate, as in client-go. */
+/**
+ * This many events about one object may be written at once. After that, one more is allowed every REFILL_MS, as in
+ * client-go.
+ */
 export const BURST = 25
 export const REFILL_MS = 300_000
 /** A series is written again when it has grown by this factor, which keeps the writes few. */
@@ -50,7 +53,7 @@ export class EventSeries {
     return this.#series.size
   }
 
-  /** What to do with the event. `now`: milliseconds. */
+  /** Records the event, and returns whether and how to write it. `now` is in milliseconds. */
   take({ uid, type, reason, note }: ObjectEvent, now: number): EventDecision {
     const key = JSON.stringify([uid, type, reason, note])
     const known = this.#series.get(key)

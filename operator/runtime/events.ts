@@ -7,16 +7,16 @@ import { EventSeries, type ObjectEvent } from './event-series.ts'
 import { type Event, type KubeObject, microTime, resources } from './resource.ts'
 import type { Intent, Writer } from './writer.ts'
 
-/** Events queued for writing; more are dropped. */
+/** At most this many events wait to be written. Further ones are dropped. */
 const MAX_PENDING_EVENTS = 256
 /** The API's limit for a note. */
 const MAX_NOTE_BYTES = 1_024
 const MAX_TRIES = 3
-/** Namespace of events about cluster-wide objects, as in client-go. */
+/** Events about cluster-wide objects go into this namespace, as in client-go. */
 const FALLBACK_NAMESPACE = 'default'
 
 export interface EventInput extends Omit<ObjectEvent, 'uid'> {
-  /** What was done or tried, as `Reconcile`. */
+  /** What was done or tried, such as `Reconcile`. */
   readonly action: string
 }
 
@@ -33,7 +33,7 @@ export class EventRecorder {
   readonly #source: EventSource
   readonly #series: EventSeries
   readonly #pending: Intent<Event>[] = []
-  /** Part of the names of this process's events, so that it does not change those of an earlier process. */
+  /** This goes into the names of this process's events, so that they do not overwrite those of an earlier process. */
   readonly #run = randomBytes(4).toString('hex')
   readonly #signal: AbortSignal
   #flushing: Promise<void> | undefined
@@ -71,7 +71,7 @@ export class EventRecorder {
       reason,
       type,
       note: cut,
-      // Without the resource version, because only the series of a stored event may change.
+      // The resource version is left out, because only the series of a stored event may change.
       regarding: {
         ...(apiVersion && { apiVersion }),
         ...(kind && { kind }),

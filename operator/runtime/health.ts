@@ -16,7 +16,7 @@ export interface HealthOptions {
   readonly scrape: () => Promise<string>
 }
 
-/** @throws system errors: EADDRINUSE, EACCES */
+/** Starts the server for the probes and the metrics. @throws A system error, such as EADDRINUSE or EACCES. */
 export const serveHealth = ({ host, port, live, ready, scrape }: HealthOptions): Promise<RunningServer> =>
   servePlain(host, port, {
     '/healthz': () => report(live),
@@ -24,7 +24,7 @@ export const serveHealth = ({ host, port, live, ready, scrape }: HealthOptions):
     '/metrics': async () => metricsAnswer(await scrape()),
   })
 
-/** One line for each check, as in the API server's own health endpoints. */
+/** Answers with one line for each check, as the API server's own health endpoints do. */
 function report(checks: Readonly<Record<string, HealthCheck>>): PageAnswer {
   const results = Object.entries(checks).map(([name, check]) => ({ name, problem: check() }))
   const lines = results.map(({ name, problem }) => (problem ? `[-]${name} failed: ${problem}` : `[+]${name} ok`))

@@ -48,7 +48,7 @@ export const countNotes =
     if (note.kind === 'broke') watchBreaks.inc({ resource: plural, reason: note.reason, next: note.next })
   }
 
-/** Call this before a scrape. */
+/** Sets the gauges of an informer. Call it before a scrape. */
 export function observeInformer<T extends KubeObject>(metrics: RuntimeMetrics, informer: Informer<T>): void {
   const resource = informer.name
   metrics.objects.set({ resource }, informer.store.size)

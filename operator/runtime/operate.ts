@@ -9,9 +9,12 @@ import type { HealthCheck } from './health.ts'
 import { DEAF_AFTER_MS, type Informer } from './informers/informer.ts'
 import type { KubeObject } from './resource.ts'
 
-/** Shutdown waits so long for reconciliations. Later writes of theirs are refused. */
+/** A shutdown waits this long for the reconciliations in progress. Their later writes are refused. */
 export const DRAIN_MS = 20_000
-/** A process without an answer of the API server for so long should be restarted, because the fault may be its own. */
+/**
+ * A process that gets no answer from the API server for this long should be restarted, because the problem may be its
+ * own.
+ */
 const RESTART_AFTER_MS = 5 * 60_000
 
 /** What informers of different resources have in common. */
@@ -21,7 +24,7 @@ type Informers = readonly ManagedInformer[]
 export interface OperatorParts {
   /** The start does not wait for informers that the server refuses: reconcilers check whether their stores have listed. */
   readonly informers: Informers
-  /** Also run, but the start does not wait for them. */
+  /** These informers run too, but the start does not wait for them. */
   readonly optionalInformers?: Informers
   readonly controllers: readonly Controller[]
   readonly leader: Leadership
@@ -29,8 +32,8 @@ export interface OperatorParts {
 }
 
 /**
- * Runs until the signal aborts or another process leads, and resolves with which it was; a process that lost should exit.
- * Followers keep their stores up to date, so that a new leader can start at once.
+ * Runs until the signal aborts or another process leads, and resolves with `stopped` or `lost`. A process that has lost
+ * should exit. Followers keep their stores up to date, so that a new leader can start immediately.
  */
 export async function operate(parts: OperatorParts, stop: AbortSignal) {
   const { informers, optionalInformers = [], controllers, leader, recorder } = parts
@@ -59,8 +62,8 @@ export async function operate(parts: OperatorParts, stop: AbortSignal) {
 }
 
 /**
- * Readiness and liveness checks of informers. Each argument is the list of informers for one namespace, or for all. The
- * process is healthy while those of one namespace work.
+ * Returns the readiness and liveness checks of informers. Each argument is the list of informers for one namespace, or
+ * for all. The process is ready while those of at least one namespace work.
  */
 export function informerChecks(...places: readonly Informers[]): {
   ready: Record<string, HealthCheck>

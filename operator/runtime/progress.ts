@@ -4,15 +4,15 @@ import { type Condition, conditionMessage, isProgressCondition } from '../../api
 import { transitionTime } from './conditions.ts'
 
 export interface ObjectProgress {
-  /** `Stalled`: it will not be done unless somebody acts. */
+  /** `Stalled` means that the object will not be done unless somebody acts. */
   readonly state: 'Done' | 'Reconciling' | 'Stalled'
   readonly reason: string
   readonly message: string
 }
 
 /**
- * Returns the condition `Reconciling` or `Stalled`, and none for an object that is done. `since`: when it entered that state,
- * in milliseconds since the epoch.
+ * Returns the condition `Reconciling` or `Stalled`, or none for an object that is done. `since` is when the object
+ * entered that state, in milliseconds since the epoch.
  */
 export function progressConditions(
   { state, reason, message }: ObjectProgress,

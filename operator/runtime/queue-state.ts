@@ -1,7 +1,9 @@
 // The state of a work queue, without timers and workers. Pure, except for its own tables. A key is in the queue at most
 // once and never processed by two workers; a key that is added while it is being processed is processed again afterwards.
+
 import { type Backoff, retryDelayMs } from '../../foundation/async/backoff.ts'
 import type { Rng } from '../../foundation/math/random.ts'
+import { required } from '../../foundation/required.ts'
 import { reconcileBackoff } from './backoff.ts'
 
 export class QueueState {
@@ -40,7 +42,7 @@ export class QueueState {
     return this.#failures.get(key) ?? 0
   }
 
-  /** False when the key was queued already. */
+  /** Queues the key. Returns false if it was already queued. */
   add(key: string, now: number): boolean {
     if (this.#working.has(key)) {
       if (this.#again.has(key)) return false
@@ -74,17 +76,17 @@ export class QueueState {
     return added
   }
 
-  /** When the next key is due. */
+  /** When the next delayed key is due, or undefined if there is none. */
   get nextDue(): number | undefined {
     let next: number | undefined
     for (const due of this.#delayed.values()) if (next === undefined || due < next) next = due
     return next
   }
 
-  /** The next key for a worker, or the next small one, and how long it waited. */
+  /** Takes the next key for a worker, and returns it with the time that it has waited. */
   take(now: number, onlySmall = false): { key: string; waitedMs: number } | undefined {
     for (const key of onlySmall ? this.#small : this.#ready.keys()) {
-      const since = this.#ready.get(key)!
+      const since = required(this.#ready.get(key), 'the queued key', key)
       this.#ready.delete(key)
       this.#small.delete(key)
       this.#working.set(key, now)
@@ -93,13 +95,13 @@ export class QueueState {
     return undefined
   }
 
-  /** The key has been processed. Queues it again if it was added in the meantime. */
+  /** Marks the key as processed, and queues it again if it was added in the meantime. */
   done(key: string, now: number): void {
     this.#working.delete(key)
     if (this.#again.delete(key)) this.#enqueue(key, now)
   }
 
-  /** The key failed: it is due again after a backoff, which is returned in milliseconds. */
+  /** Schedules a failed key again after a backoff, and returns the backoff in milliseconds. */
   retry(key: string, now: number, rng: Rng): number {
     const failures = this.failures(key) + 1
     this.#failures.set(key, failures)

@@ -39,12 +39,12 @@ export interface KubeObject {
 export type Json<T> = Omit<Plain<T>, 'metadata'> & KubeObject
 
 export interface ApiResource<T extends KubeObject = KubeObject> {
-  /** `v1`, `apps/v1` */
+  /** The group and version, such as `v1` or `apps/v1`. */
   readonly apiVersion: string
   readonly kind: string
   readonly plural: string
   readonly namespaced: boolean
-  /** This exists only for the compiler; never set. */
+  /** This field exists only for the compiler, and is never set. */
   readonly type?: T
 }
 
@@ -99,15 +99,15 @@ export const resources = {
   nodes: resource<KubeNode>('v1', 'Node', 'nodes', { namespaced: false }),
 } as const
 
-/** Path of a collection; without a namespace, that of all namespaces. */
+/** Returns the path of a collection. Without a namespace, the path covers all namespaces. */
 export function collectionPath({ apiVersion, plural, namespaced }: ApiResource, namespace?: string): string {
   const root = apiVersion.includes('/') ? `/apis/${apiVersion}` : `/api/${apiVersion}`
   return namespaced && namespace ? `${root}/namespaces/${encodeURIComponent(namespace)}/${plural}` : `${root}/${plural}`
 }
 
 /**
- * Path of one object, or of a subresource of it.
- * @throws Error when the resource is namespaced and no namespace is given, because the path would mean another object
+ * Returns the path of one object, or of one of its subresources.
+ * @throws Error if the resource is namespaced and no namespace is given, because the path would mean another object.
  */
 export function objectPath(kind: ApiResource, { namespace, name }: ObjectName, subresource?: string): string {
   if (kind.namespaced && !namespace) throw new Error(`${kind.kind} ${name} has no namespace`)
@@ -120,9 +120,10 @@ export interface ObjectName {
   readonly name: string
 }
 
-/** The key of an object in queues and stores: `namespace/name`, or `name` without a namespace. */
+/** Returns the key of an object in queues and stores: `namespace/name`, or `name` without a namespace. */
 export const keyOf = ({ namespace, name }: ObjectName): string => (namespace ? `${namespace}/${name}` : name)
 
+/** Returns the namespace and the name in a key. It is the inverse of `keyOf`. */
 export function nameOf(key: string): ObjectName {
   const slash = key.indexOf('/')
   return slash < 0 ? { name: key } : { namespace: key.slice(0, slash), name: key.slice(slash + 1) }

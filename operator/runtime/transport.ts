@@ -7,11 +7,11 @@ import { createGunzip } from 'node:zlib'
 import type { KubeConfig } from '@kubernetes/client-node/dist/config.js'
 import { ConnectionError } from './api-error.ts'
 
-/** Concurrent connections for requests. */
+/** Ordinary requests use at most this many connections at a time. */
 const MAX_CONNECTIONS = 128
-/** Concurrent watches, each with its own connection: ten resources in as many namespaces as an operator may serve. */
+/** Each watch has its own connection. The limit allows ten resources in as many namespaces as an operator may serve. */
 const MAX_WATCHES = 1_024
-/** Idle connections kept for the next request. */
+/** This many idle connections are kept for later requests. */
 const MAX_IDLE_CONNECTIONS = 16
 const KEEP_ALIVE_MS = 15_000
 
@@ -26,7 +26,7 @@ export interface Exchange {
   readonly signal: AbortSignal
   /** Called immediately before the request is sent; it may throw to prevent that. */
   readonly check?: (() => unknown) | undefined
-  /** Limit for the whole exchange, up to the last byte. */
+  /** The time limit for the whole exchange, up to the last byte. */
   readonly deadlineMs: number
 }
 
@@ -42,7 +42,7 @@ export class Transport {
   readonly #userAgent: string
   readonly #server: URL
   readonly #agent: http.Agent | undefined
-  /** A separate agent, because watches could otherwise use up all connections. */
+  /** Watches have a separate HTTP agent, because they could otherwise use up all connections. */
   readonly #watchAgent: http.Agent | undefined
 
   constructor(config: KubeConfig, userAgent: string) {

@@ -4,7 +4,7 @@ import type { Api } from './api.ts'
 import { ifFound } from './api-error.ts'
 import { type ApiResource, collectionPath, type KubeObject, type ObjectName, objectPath } from './resource.ts'
 
-/** Field manager of the fields that the operator applies. */
+/** The operator applies its fields under this field manager. */
 const FIELD_MANAGER = 'trellis-operator'
 
 export interface WriteGuard {
@@ -18,8 +18,8 @@ export type Intent<T extends KubeObject> = Omit<T, 'status'> & { readonly apiVer
 /** A status to apply. */
 export interface StatusIntent {
   /**
-   * With a uid the write is refused (409) when another object has the name, with a version when the object was changed
-   * since.
+   * With a uid, the write is refused (409) if another object has the name. With a version, it is refused if the object
+   * has changed since.
    */
   readonly metadata: {
     readonly name: string
@@ -78,7 +78,7 @@ export class Writer {
     return (await this.#send({ method: 'PATCH', ...request, body: {}, signal })) as unknown as T
   }
 
-  /** Deletes the object with the name, and with the uid if one is given. False when there was none. */
+  /** Deletes the object with the name, and with the uid if one is given. Returns false if there was none. */
   async delete(
     kind: ApiResource,
     name: ObjectName,
@@ -98,7 +98,7 @@ export class Writer {
   }
 
   async #apply<T>(path: string, body: unknown, signal: AbortSignal): Promise<T> {
-    // force: overwrites manual changes to these fields instead of failing.
+    // With `force`, manual changes to these fields are overwritten instead of causing a conflict.
     const query = { fieldManager: this.#fieldManager, force: 'true', fieldValidation: 'Strict' }
     const contentType = 'application/apply-patch+yaml'
     return (await this.#send({ method: 'PATCH', path, query, contentType, body, signal })) as T
@@ -106,7 +106,7 @@ export class Writer {
 
   async #send(request: Parameters<Api['send']>[0]): Promise<Record<string, unknown>> {
     const term = this.#guard.check()
-    // Checked again when the request is sent, because the process may be paused (SIGSTOP) in between.
+    // The guard is checked again when the request is sent, because the process may be paused (SIGSTOP) in between.
     const check = () => this.#guard.check()
     return await this.#api.send({ ...request, signal: AbortSignal.any([request.signal, term]), check })
   }

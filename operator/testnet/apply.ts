@@ -14,21 +14,21 @@ interface RefusedObject {
   readonly error: ApiError
 }
 
-/** The result when an object was last applied; `due` when it is to be applied (again). */
+/** What happened when an object was last applied, or `due` if it should be applied now. */
 export type LastResult = 'due' | 'refused' | 'altered'
 
 export interface ApplyOutcome {
   /** The server refuses these until the object, a policy or a quota changes. */
   readonly refused: readonly RefusedObject[]
-  /** Stored as they were applied. */
+  /** The server has stored these objects as they were applied. */
   readonly taken: readonly WantedObject[]
-  /** Stored differently: a webhook changes them. */
+  /** The server has stored these objects differently, because a webhook changes them. */
   readonly altered: readonly WantedObject[]
   /** The first error that a retry may solve. */
   readonly transient: unknown
 }
 
-/** The Gateway API is not installed. */
+/** Returns whether the error means that the Gateway API is not installed. */
 const isUnknownKind = ({ plural }: ApiResource, error: unknown): error is ApiError =>
   plural === resources.httpRoutes.plural && isNotFound(error)
 
@@ -37,12 +37,15 @@ export interface ApplyContext {
   readonly memory: WriteMemory
   readonly secrets?: OwnSecrets
   readonly world: TestnetWorld
-  /** The last result for exactly this version of the object. */
+  /** Returns the last result for exactly this version of the object. */
   readonly standing: (wanted: WantedObject) => LastResult
   readonly signal: AbortSignal
 }
 
-/** @throws NotLeaderError at once, because another process does the work. All other errors are in the outcome. */
+/**
+ * Makes the writes of a plan. Errors are returned in the outcome.
+ * @throws NotLeaderError immediately, because another process does the work.
+ */
 export async function applyPlan(
   { apply, remove }: Pick<TestnetPlan, 'apply' | 'remove'>,
   execution: ApplyContext,
@@ -59,7 +62,9 @@ export async function applyPlan(
     signal.throwIfAborted()
     transient ??= error
   }
-  /** Groups that have to wait, because their pods would start without a ConfigMap or Secret; `allHeld`: all groups. */
+  /**
+   * These groups have to wait, because their pods would start without a ConfigMap or Secret. With `allHeld`, all do.
+   */
   const held = new Set<string>()
   let allHeld = false
   for (const wanted of apply) {
@@ -103,7 +108,10 @@ export async function applyPlan(
   return { refused, taken, altered, transient }
 }
 
-/** The pinned genesis and the token are created, not applied: a process with an outdated view must not overwrite them. */
+/**
+ * Returns whether the object has the genesis or the token. These are created and not applied, so that a process with an
+ * outdated view cannot overwrite them.
+ */
 const isMadeOnce = ({ resource, object }: WantedObject, testnet: string): boolean =>
   isRead(resource) && object.metadata.name === testnetObject(testnet)
 

@@ -19,7 +19,7 @@ import { applyPlan } from './apply.ts'
 import { drawToken, observeTestnet, worldKey } from './observing/observe.ts'
 import { findOtherTestnets } from './observing/other-testnets.ts'
 import { OwnSecrets, readSecret, secretsBeside } from './observing/own-secrets.ts'
-import { isReady, isSupervised, isUp, nodeServedBy } from './observing/pods.ts'
+import { isReady, isSupervised, isUp, nodeServedBy, podIpOf } from './observing/pods.ts'
 import { type NodePoller, type PollAssignment, type PollTimes, pollIntervalMs } from './observing/poller.ts'
 import { routes, type Stores } from './observing/stores.ts'
 import { HeldSpecs } from './planning/experiment-hold.ts'
@@ -31,7 +31,7 @@ import { StoredTestnets, testnets, withMembers, withReadableTestnetStatus } from
 import type { ExperimentHold, Notice, StoredTestnet, TestnetPlan, TestnetWorld, ValidTestnet } from './world.ts'
 import { WriteMemory } from './write-memory.ts'
 
-/** Retry interval for a namespace whose objects or experiments have not been listed yet. */
+/** A reconciliation is retried at this interval until the namespace's objects and experiments have been listed. */
 const REQUEUE_MS = 2_000
 
 export interface ControllerParts {
@@ -43,7 +43,7 @@ export interface ControllerParts {
   readonly poller: NodePoller
   readonly pollTimes?: PollTimes | undefined
   readonly recheckSecretsMs?: number | undefined
-  /** The experiment that runs on a testnet; `unknown` until the experiments have been listed. */
+  /** Returns the experiment that runs on a testnet, or `unknown` until the experiments have been listed. */
   readonly experimentOn: (key: string) => ExperimentHold | 'unknown' | undefined
   /** Called when a selected pod or the report of an observer has changed. */
   readonly onChange: (key: string) => void
@@ -54,7 +54,10 @@ export interface ControllerParts {
 /** What this process remembers of a testnet between two reconciliations. All of it may be lost. */
 interface Memory {
   readonly uid: string
-  /** The last stored token, so that deleting its Secret does not change it; a random one while none is stored. */
+  /**
+   * The last stored administration token, so that deleting its Secret does not change it. It is random until one is
+   * stored.
+   */
   token: string
   readonly refusals: Refusals
   readonly secrets: OwnSecrets
@@ -83,7 +86,7 @@ export class TestnetController {
   async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult> {
     if (!this.#parts.stores.required.hasListed(nameOf(key).namespace ?? '')) return { requeueAfterMs: REQUEUE_MS }
     const stored = this.#stored(key)
-    // The garbage collector deletes its objects, because it owns them.
+    // There is nothing to delete, because the garbage collector deletes the objects that the Testnet owns.
     if (!stored || stored.metadata.deletionTimestamp) {
       this.#parts.poller.forget(key)
       this.#remembered.get(key)?.attachment?.stop()
@@ -145,24 +148,24 @@ export class TestnetController {
     return stored !== undefined && !stored.status?.observedGeneration
   }
 
-  /** The nodes that the testnet should have, by its status. */
+  /** Returns how many nodes the testnet should have, according to its status. */
   nodeCount(key: string): number {
     return this.#stored(key)?.status?.nodes?.desired ?? 0
   }
 
-  /** The current state of a testnet; undefined when there is none or its spec is invalid. */
+  /** Returns the current state of a testnet, or undefined if it does not exist or its spec is invalid. */
   world(key: string): TestnetWorld | undefined {
     const stored = this.#stored(key)
     const checked = stored && this.#checked.check(stored)
     return checked?.valid && this.#observe(withMembers(checked.valid), this.#memoryOf(key, checked.valid), [])
   }
 
-  /** Which nodes to poll, and how often. */
+  /** Returns which nodes to poll, and how often. */
   following({ testnet, pods }: TestnetWorld): PollAssignment {
     const { name } = testnet.metadata
     const targets = pods.flatMap(pod =>
       isUp(pod) && !isService({ role: pod.metadata.labels?.[ROLE_LABEL] })
-        ? [{ name: nodeServedBy(testnet, pod), host: pod.status!.podIP!, port: ports.http }]
+        ? [{ name: nodeServedBy(testnet, pod), host: podIpOf(pod), port: ports.http }]
         : [],
     )
     const { status } = testnet
@@ -175,7 +178,7 @@ export class TestnetController {
       targets,
       unready: pods
         .filter(pod => !selectsPods(testnet.spec) && isSupervised(pod) && !isReady(pod))
-        .map(pod => ({ name: pod.metadata.name, host: pod.status!.podIP!, port: SUPERVISOR_PORT })),
+        .map(pod => ({ name: pod.metadata.name, host: podIpOf(pod), port: SUPERVISOR_PORT })),
       intervalMs: pollIntervalMs({ ...of, settled: converged }, pollTimes),
       apartMs: pollIntervalMs({ ...of, settled: true }, pollTimes),
     }
@@ -185,7 +188,7 @@ export class TestnetController {
     const { namespace = '', name } = nameOf(key)
     const store = this.#parts.stores.of(testnets, namespace)
     const known = store?.get(key)
-    // Only for a Testnet that is in the store: one that this process wrote recently may have been deleted.
+    // The Testnet must be in the store, because one that this process wrote recently may have been deleted since.
     return known && this.memory.newest(testnets, { namespace, name }, known)
   }
 
@@ -219,7 +222,10 @@ export class TestnetController {
     return withMembers(testnet, of.attachment.members)
   }
 
-  /** Maps the pods that are nodes of the namespace's other Testnets to their names. A status may not have been written yet. */
+  /**
+   * Maps the selected pods of the namespace's other Testnets to the names of those Testnets. It includes the members
+   * that this process has chosen, because their status may not have been written yet.
+   */
   #podsOfOthers(key: string): Map<string, string> {
     const { namespace = '', name } = nameOf(key)
     const others = (this.#parts.stores.of(testnets, namespace)?.list() ?? []).filter(
@@ -252,7 +258,8 @@ export class TestnetController {
       refusals: of.refusals.list(),
       statusWrittenAt: of.statusWrittenAt,
       token: of.token,
-      // First, so that a plan removes them before the objects by which the next process finds them.
+      // The Secrets come first, so that a plan removes them before the objects by which the next process would find
+      // them.
       found: [...of.secrets.list().map(object => ({ resource: resources.secrets, object })), ...found],
       now: Date.now(),
       monotonic: performance.now(),
@@ -307,7 +314,7 @@ export class TestnetController {
       try {
         return [{ resource, object: await this.#parts.api.get(resource, object.metadata, signal) }]
       } catch (error) {
-        // Roles from before `expose` lack the routes. The refusal of the apply then reaches the status.
+        // The roles of an older chart may not allow routes. The apply is then refused too, which the status reports.
         if (isNotFound(error) || (isRefusal(error) && routes.some(({ plural }) => plural === resource.plural)))
           return []
         throw error

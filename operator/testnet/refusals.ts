@@ -13,7 +13,7 @@ const refusalBackoff: Backoff = { baseMs: 4_000, maxMs: 20_000 }
 interface Entry {
   /** Undefined when the object was stored, but changed by a webhook. */
   readonly refusal: ObjectRefusal | undefined
-  /** Digest of the applied object: another version of it is applied at once. */
+  /** The digest of the applied object. Another version of the object is applied immediately. */
   readonly mark: string
   readonly times: number
   readonly dueAt: number
@@ -27,19 +27,19 @@ export class Refusals {
     return [...this.#entries.values()].flatMap(({ refusal }) => refusal ?? [])
   }
 
-  /** The last result for this version of the object, or `due` when it is to be applied. */
+  /** Returns the last result for this version of the object, or `due` if it should be applied now. */
   standing(wanted: WantedObject, now: number): LastResult {
     const entry = this.#entries.get(keyOf(wanted))
     if (entry === undefined || entry.mark !== markOf(wanted) || now >= entry.dueAt) return 'due'
     return entry.refusal ? 'refused' : 'altered'
   }
 
-  /** When the next one is due. */
+  /** When the next retry is due, or undefined if there is none. */
   get nextDue(): number | undefined {
     return this.#entries.size === 0 ? undefined : Math.min(...[...this.#entries.values()].map(({ dueAt }) => dueAt))
   }
 
-  /** Records the outcome of a plan. True when `list()` has changed. */
+  /** Records the outcome of a plan. Returns whether `list()` has changed. */
   learn(
     { refused, taken, altered }: Pick<ApplyOutcome, 'refused' | 'taken' | 'altered'>,
     asked: readonly WantedObject[],

@@ -1,5 +1,6 @@
-// Keeps the result of a testnet's setup, so that it has one genesis whatever happens to its pods. It stores the first offer of a node
-// in a Secret, and brings that to the pods that already run, because a kubelet may need a minute to update a mounted Secret.
+// Keeps the result of a testnet's setup, so that the testnet has one genesis whatever happens to its pods. It stores
+// the first files that a node offers in a Secret. It also sends them to the pods that already run, because a kubelet
+// may need a minute to update a mounted Secret.
 import pLimit from 'p-limit'
 import { isService } from '../../api/testnet/roles.ts'
 import { MAX_STORED_SETUP_CHARS, SETUP_ROUTE, storedSetup } from '../../clients/setup/stored.ts'
@@ -11,13 +12,13 @@ import { typed } from '../build/testnet-objects.ts'
 import { controlledBy } from '../runtime/owner.ts'
 import { type KubeObject, type ObjectName, type Pod, resources, type Secret } from '../runtime/resource.ts'
 import type { Writer } from '../runtime/writer.ts'
-import { isReady, isUp, ordinalOf } from './observing/pods.ts'
+import { isReady, isUp, ordinalOf, podIpOf } from './observing/pods.ts'
 import { testnets } from './stored-testnet.ts'
 import type { TestnetWorld } from './world.ts'
 
 const ANSWER_WITHIN_MS = 3_000
 const MAX_CONCURRENT = 16
-/** The pods that get the files in one reconciliation, which other testnets may wait for. */
+/** At most this many pods get the files in one reconciliation, because other testnets may be waiting for the worker. */
 const MAX_PER_STEP = 64
 const MAX_REMEMBERED_SETUPS = 16
 const MAX_REMEMBERED_PODS = 20_000
@@ -36,7 +37,10 @@ export class SetupKeeper {
     this.#read = read
   }
 
-  /** Makes the next step. What a node does not answer is tried again in the next reconciliation. @throws as a write does */
+  /**
+   * Stores the files if necessary, and sends them to the pods that wait for them. A pod that does not answer is tried
+   * again in the next reconciliation. @throws The errors of `Writer`.
+   */
   async keep(world: TestnetWorld, signal: AbortSignal): Promise<void> {
     const { metadata, spec } = world.testnet
     if (!hasSetup(spec)) return
@@ -44,7 +48,7 @@ export class SetupKeeper {
     const pods = world.pods.filter(pod => isUp(pod) && !isService({ role: pod.metadata.labels?.[ROLE_LABEL] }))
     const call = (pod: Pod, body?: string) =>
       requestText(
-        { host: pod.status!.podIP!, port: ports.admin, path: SETUP_ROUTE },
+        { host: podIpOf(pod), port: ports.admin, path: SETUP_ROUTE },
         {
           method: body === undefined ? 'GET' : 'PUT',
           headers: { authorization: `Bearer ${world.adminToken}`, 'content-type': 'text/plain' },
@@ -59,7 +63,8 @@ export class SetupKeeper {
     if (waiting.length === 0) return
     const { namespace = '' } = metadata
     const storeOffer = async (): Promise<KubeObject | undefined> => {
-      // The setup runs in the first pod of a group. If somebody has deleted the Secret, the files that are in use go first.
+      // The setup runs in the first pod of a group. Ready pods are asked first, so that the files in use win if
+      // somebody has deleted the Secret.
       const asked = [...pods.filter(isReady).slice(0, MAX_CONCURRENT), ...pods.filter(pod => ordinalOf(pod) === 0)]
       const offer = (await pLimit(MAX_CONCURRENT).map(asked, pod => call(pod))).find(
         it => it?.status === 200 && it.text,

@@ -56,10 +56,10 @@ export function withMembers(testnet: ValidTestnet, members = testnet.status?.mem
   return 'value' in resolved ? { ...testnet, spec: resolved.value.spec } : testnet
 }
 
-/** The Testnet with the readable fields of its status. */
+/** Returns the Testnet with only the readable fields of its status. */
 export const withReadableTestnetStatus = (stored: StoredTestnet): StoredTestnet => readable(stored, testnetStatusSchema)
 
-/** Testnets whose result is cached. */
+/** The result of the check is cached for this many Testnets. */
 const MAX_REMEMBERED = 1_024
 
 /** Checks each generation of a Testnet once. The spec is as the user wrote it, without members. */

@@ -1,5 +1,5 @@
-// The input and the output of a reconciliation of a Testnet. `observe` makes the `World` from informer stores and the node
-// poller, the pure `Planner` makes a `Plan` of it, and `applyPlan` writes that.
+// The input (the *world*) and the output (the *plan*) of a reconciliation of a Testnet. `observeTestnet` collects the
+// `TestnetWorld`, the pure `Planner` turns it into a `TestnetPlan`, and `applyPlan` writes that.
 
 import type { ChainAccess } from '../../api/access.ts'
 import type { PodMember } from '../../api/cluster/pod-members.ts'
@@ -23,16 +23,19 @@ export interface ValidTestnet extends StoredTestnet {
 
 /** An object that the API server refuses until the object, a policy or a quota changes. */
 export interface ObjectRefusal {
-  /** `StatefulSet`, `ConfigMap`, ... */
+  /** The kind of the object, such as `StatefulSet`. */
   readonly kind: string
   readonly name: string
-  /** HTTP status: 403 of a quota or a role, 422 of validation, 400 or 403 of an admission policy or webhook. */
+  /**
+   * The HTTP status: 403 from a quota or a role, 422 from validation, and 400 or 403 from an admission policy or
+   * webhook.
+   */
   readonly status: number
   /** The server's own text. */
   readonly message: string
 }
 
-/** An experiment that runs on a testnet, which does not change until it is over. */
+/** An experiment that runs on a testnet. The testnet does not change until the experiment is over. */
 export interface ExperimentHold {
   readonly experiment: string
   /** The testnet for which the run was planned. Its spec is JSON, and undefined when it was too long to be stored. */
@@ -41,31 +44,33 @@ export interface ExperimentHold {
   readonly until: number
 }
 
-/** Two poll rounds: growth is judged between them. */
+/** Two poll rounds, between which the chain's growth is judged. The keys are the names of the nodes. */
 export interface Rounds {
   readonly latest: ReadonlyMap<string, StatusAnswer>
   readonly earlier: ReadonlyMap<string, StatusAnswer>
-  /** What the supervisors of the pods that are not ready said in the latest round, by the name of the pod. */
+  /** What the node supervisors of the unready pods reported in the latest round, by the name of the pod. */
   readonly troubles?: ReadonlyMap<string, PodTrouble> | undefined
 }
 
 export interface TestnetWorld {
-  /** While an experiment runs, with the spec that the experiment expects. */
+  /** The Testnet. While an experiment runs, it has the spec that the experiment expects. */
   readonly testnet: ValidTestnet
   /** The experiment that runs, and the changes of the spec that wait until it is over. */
   readonly hold?: (Omit<ExperimentHold, 'testnet'> & { readonly changes: readonly string[] }) | undefined
-  /** With `groups[].pods`. The world's own `pods` are then the observers. */
+  /**
+   * The state of the selected pods, if the Testnet has `groups[].pods`. The world's own `pods` are then the observers.
+   */
   readonly attachment?:
     | {
         readonly members: PodMember[]
-        /** These include the pods of the members. */
+        /** The watched pods, which include those of the members. */
         readonly pods: readonly Pod[]
         /** The nodes that have no pod or no identity, or whose observer has an old configuration. */
         readonly unsettled: readonly string[]
         readonly problem: AttachProblem | undefined
       }
     | undefined
-  /** All stored objects whose names the testnet's objects have, also those of other owners, by `<plural>/<name>`. */
+  /** The stored objects that have the names of the testnet's objects, even with another owner, by `<plural>/<name>`. */
   readonly stored: ReadonlyMap<string, KubeObject>
   readonly statefulSets: readonly StatefulSet[]
   readonly pods: readonly Pod[]
@@ -74,19 +79,22 @@ export interface TestnetWorld {
   readonly warnings: readonly Event[]
   /** Lost machines by the name of their Node, each with the reason. */
   readonly lostMachines: ReadonlyMap<string, string>
-  /** The rounds, by node name of the testnet. */
+  /** The nodes' answers in the last poll rounds. */
   readonly rounds: Rounds
   /** The values for the Secrets of exposed groups; absent while no node answers. */
   readonly chain?: ChainAccess | undefined
-  /** What it needs of the other testnets that it names, or why it has to wait. */
+  /** What the testnet needs from the other testnets that it names, or why it has to wait. */
   readonly others?: OtherTestnets | { readonly reason: string; readonly message: string } | undefined
-  /** Bearer token of the administration ports: the stored one, or a new one. */
+  /** The bearer token of the administration ports. It is the stored one, or else a new one. */
   readonly adminToken: string
-  /** Objects of the last plan that the server refused. They are retried with backoff: leave them in `apply`. */
+  /**
+   * The objects of the last plan that the server refused. A plan keeps them in `apply`, so that they are retried with
+   * backoff.
+   */
   readonly refusals: readonly ObjectRefusal[]
   /** When this process last wrote the status, milliseconds since the epoch; undefined when it never did. */
   readonly statusWrittenAt: number | undefined
-  /** Number of testnets that this operator serves; many when it is not known. */
+  /** How many testnets this operator serves. If that is not known, the planner assumes many. */
   readonly served?: number
 }
 
@@ -100,12 +108,12 @@ export interface TestnetPlan {
   /** The objects to apply, in this order. Those that are stored as wanted are left out. */
   readonly apply: readonly WantedObject[]
   readonly remove: readonly { readonly resource: ApiResource; readonly name: string; readonly uid: string }[]
-  /** Status to be applied; undefined when the stored one is equal, or nearly equal and recent. */
+  /** The status to apply. It is undefined if the stored one is equal, or is recent and nearly equal. */
   readonly status: TestnetStatus | undefined
   readonly notices: readonly Notice[]
   /** When to reconcile again without an event: the next step of a rollout, the end of the ttl, the next poll round. */
   readonly requeueAfterMs: number | undefined
-  /** The ttl is over: delete the Testnet. */
+  /** Whether the `ttl` is over, so that the Testnet must be deleted. */
   readonly expire: boolean
 }
 

@@ -6,7 +6,7 @@ import { type ApiResource, type KubeObject, keyOf } from '../runtime/resource.ts
 
 /** An object that is not in the store after this time was deleted before the store saw it. */
 const KEEP_MS = 20_000
-/** Objects remembered. One that is forgotten early costs at most a write that changes nothing. */
+/** At most this many objects are remembered. Forgetting one early costs at most a write that changes nothing. */
 export const MAX_REMEMBERED = 4_096
 
 export class WriteMemory {
@@ -25,7 +25,7 @@ export class WriteMemory {
     this.#written.delete(memoryKey(resource, metadata))
   }
 
-  /** The newer one of the stored and the written object. */
+  /** Returns whichever is newer: the object from the store, or the one that this process has written. */
   newest<T extends KubeObject>(
     resource: ApiResource<T>,
     name: { readonly namespace?: string | undefined; readonly name: string },
@@ -43,7 +43,7 @@ export class WriteMemory {
     return stored
   }
 
-  /** Recently written objects of the resource in the namespace. */
+  /** Returns the recently written objects of the resource in the namespace. */
   all(resource: ApiResource, namespace: string): KubeObject[] {
     const prefix = memoryKey(resource, { namespace, name: '' })
     return [...this.#written].flatMap(([key, { object, at }]) =>

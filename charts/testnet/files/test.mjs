@@ -9,10 +9,10 @@ const host = KUBERNETES_SERVICE_HOST.includes(':') ? `[${KUBERNETES_SERVICE_HOST
 const apiVersion = 'trellis.dev/v1alpha1'
 const base = `https://${host}:${KUBERNETES_SERVICE_PORT}/apis/${apiVersion}/namespaces/${namespace}`
 const experiment = `chaosexperiments/${name}`
-/** Longest wait for an API server that does not answer, and for the operator's first word. */
+/** The test waits at most this long for an API server that does not answer, and for the operator's first status. */
 const PATIENCE_MS = 120_000
 
-/** Resolves with the object; undefined when there is none. */
+/** Sends a request to the API server. Resolves with the object, or with undefined if it does not exist. */
 async function request(method, path, body = undefined) {
   for (const began = Date.now(); ; await delay(1_000)) {
     const token = readFileSync(join(process.env.NODE_EXTRA_CA_CERTS, '../token'), 'utf8')
@@ -39,7 +39,7 @@ async function start() {
   while (await request('GET', experiment)) await delay(500)
   const { uid, labels } = testnet.metadata
   const metadata = { name, labels, ownerReferences: [{ apiVersion, kind: 'Testnet', name: spec.testnet, uid }] }
-  // A role can limit the creation of objects to one name only if they are applied.
+  // The experiment is created with a server-side apply, because only then can a role limit the creation to one name.
   await request('PATCH', `${experiment}?fieldManager=helm-test`, {
     apiVersion,
     kind: 'ChaosExperiment',
@@ -48,7 +48,7 @@ async function start() {
   })
 }
 
-/** Resolves with its last status. */
+/** Follows the experiment until it ends, and resolves with its last status. */
 async function follow() {
   let step
   for (const began = Date.now(); ; await delay(500)) {

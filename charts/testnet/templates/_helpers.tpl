@@ -1,4 +1,7 @@
-{{/* Name of the Testnet, and the prefix of all other names. Every template needs it, so it also checks the values. */}}
+{{/*
+Returns the name of the Testnet, which is also the prefix of all other names. Every template calls this, so it also
+checks the values.
+*/}}
 {{- define "testnet.name" -}}
 {{- if .Values.experiment.schedule -}}
 {{- fail "experiment.schedule cannot gate a release, because a schedule has no result: remove it, and apply the schedule as a ChaosExperiment of its own (docs/guides/kubernetes/schedules.md)" -}}
@@ -10,26 +13,30 @@
 {{- $name -}}
 {{- end -}}
 
-{{/* Labels of all objects. They have no version, so that a new chart alone changes nothing. */}}
+{{/* Returns the labels of all objects. They include no version, so that a new chart alone changes nothing. */}}
 {{- define "testnet.labels" -}}
 {{- $own := dict "app.kubernetes.io/instance" .Release.Name "app.kubernetes.io/managed-by" .Release.Service "app.kubernetes.io/part-of" "trellis" -}}
 {{- merge $own .Values.metadata.labels | toYaml -}}
 {{- end -}}
 
-{{/* Ties an experiment to this spec. Helm applies the experiment first, and it would otherwise run on the previous release. */}}
+{{/*
+Returns a version that ties an experiment to this spec of the Testnet. Helm applies the experiment first, and without
+the version it would run on the previous release.
+*/}}
 {{- define "testnet.version" -}}
 {{- toJson .Values.spec | sha256sum | trunc 16 -}}
 {{- end -}}
 
-{{/* The spec of the experiment, as JSON. */}}
+{{/* Returns the spec of the experiment as JSON. */}}
 {{- define "testnet.experiment" -}}
 {{- $target := dict "testnet" (include "testnet.name" .) "testnetVersion" (include "testnet.version" .) -}}
 {{- merge $target (deepCopy .Values.experiment) (dict "whenBusy" "queue") | toJson -}}
 {{- end -}}
 
 {{/*
-Name of this release's gate; empty without one. It is the first name from the revision on that no experiment has, because a
-failed release can leave its experiments behind, and Helm would adopt one of them together with its result.
+Returns the name of this release's gate, which is the experiment that it must pass, or nothing if `gate` is off. The
+name is the first one, counting up from the revision, that no experiment has yet. A failed release can leave its
+experiments behind, and Helm would adopt one of them together with its result.
 */}}
 {{- define "testnet.gate" -}}
 {{- if and .Values.gate (not .Values.spec.suspend) -}}

@@ -16,7 +16,7 @@ const token = readFileSync('/var/run/secrets/kubernetes.io/serviceaccount/token'
 const deadline = Date.now() + Number(TIMEOUT_SECONDS) * 1_000
 const testnet = JSON.parse(readFileSync(`${import.meta.dirname}/testnet.json`, 'utf8'))
 
-/** Resolves with the object; undefined when there is none. */
+/** Sends a request to the API server. Resolves with the object, or with undefined if it does not exist. */
 async function request(method, path = '', body = undefined) {
   const answer = await fetch(collection + path, {
     method,

@@ -1,4 +1,4 @@
-{{/* The DaemonSet of the net agents, its service account and its roles. */}}
+{{/* Returns the name of the net agents' DaemonSet, service account and roles. */}}
 {{- define "trellis.agent" -}}
 {{- include "trellis.fullname" . }}-agent
 {{- end -}}
@@ -12,7 +12,10 @@ app.kubernetes.io/name: trellis-agent
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end -}}
 
-{{/* An agent reads single objects, to follow the owners of a caller's pod and of the pod that it names. */}}
+{{/*
+Returns the permissions of a net agent. It reads single objects, to follow the owners of a caller's pod and of the pod
+that the caller names.
+*/}}
 {{- define "trellis.agentRules" -}}
 - apiGroups: ['']
   resources: [pods, namespaces]

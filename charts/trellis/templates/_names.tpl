@@ -15,12 +15,17 @@
 {{- include "trellis.fullname" . }}-operator
 {{- end -}}
 
-{{/* The role of the runners of experiments: a Role when only some namespaces are served. */}}
+{{/*
+Returns the name of the role for the runners of experiments. It is a Role if only some namespaces are served.
+*/}}
 {{- define "trellis.runner" -}}
 {{- include "trellis.fullname" . }}-runner
 {{- end -}}
 
-{{/* The admission policy for steps and checks, its binding, and the role of the runners that start them. */}}
+{{/*
+Returns the name of the admission policy for steps and checks, which run the user's commands. Its binding, and the role
+of the runners that start those commands, have the same name.
+*/}}
 {{- define "trellis.commands" -}}
 {{- include "trellis.fullname" . }}-commands
 {{- end -}}
@@ -44,7 +49,7 @@ app.kubernetes.io/name: trellis-operator
 {{ include "trellis.commonLabels" . }}
 {{- end -}}
 
-{{/* Labels of all objects, also those that are not the operator's. */}}
+{{/* Returns the labels of all objects, including those that do not belong to the operator. */}}
 {{- define "trellis.commonLabels" -}}
 app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
@@ -56,7 +61,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 {{- end -}}
 
-{{/* A regular expression for a list of patterns, by the rule of foundation/text/wildcard.ts. */}}
+{{/* Returns a regular expression for a list of wildcard patterns, by the rule of foundation/text/wildcard.ts. */}}
 {{- define "trellis.wildcards" -}}
 ^({{ range $index, $pattern := . }}{{ if $index }}|{{ end }}{{ if eq $pattern "*" }}.*{{ else }}{{ regexQuoteMeta $pattern | replace "\\*" "[^/]*" }}{{ end }}{{ end }})$
 {{- end -}}
@@ -72,8 +77,9 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end -}}
 
 {{/*
-A PodMonitor. `own`: selects pods in the release's namespace, `namespace` in that one, otherwise those of all served testnets. `testnet`: the trellis.dev label
-with the name of the testnet. `node`: the pods are nodes, so their names are `<testnet>-<group>-<index>`.
+Returns a PodMonitor. With `own` it selects pods in the release's namespace, with `namespace` in that namespace, and
+otherwise in all served namespaces. `testnet` is the trellis.dev label that has the name of the testnet. `node` says
+that the pods are nodes, whose names are `<testnet>-<group>-<index>`.
 */}}
 {{- define "trellis.podMonitor" -}}
 apiVersion: monitoring.coreos.com/v1

@@ -23,8 +23,9 @@ app.kubernetes.io/name: trellis-results
 {{- end -}}
 
 {{/*
-`bucket`, `volume` or `pod`. A claim that no class can bind would hang `helm --wait`, so `auto` looks at the cluster. Without a connection
-`lookup` finds nothing, not even kube-system. The chart then makes the claim, because a pod that waits is noticed and lost results are not.
+Returns where the store keeps results: `bucket`, `volume` or `pod`. A claim that no storage class can bind would hang
+`helm --wait`, so `auto` looks at the cluster. Without a connection to the cluster, `lookup` finds nothing, not even
+kube-system. The chart then creates the claim, because users notice a waiting pod, but might not notice lost results.
 */}}
 {{- define "trellis.resultsKeptIn" -}}
 {{- $volume := .Values.results.volume -}}
@@ -47,7 +48,10 @@ app.kubernetes.io/name: trellis-results
 {{- $keptIn -}}
 {{- end -}}
 
-{{/* Lets the store write the key of readers, and no other ConfigMap. An apply names its object, so `create` can be limited too. */}}
+{{/*
+Lets the store write the ConfigMap with the key that readers need, and no other. An apply names its object, so `create`
+can be limited to that name too.
+*/}}
 {{- define "trellis.resultsKeyRule" -}}
 - apiGroups: ['']
   resources: [configmaps]

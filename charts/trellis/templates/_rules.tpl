@@ -1,11 +1,12 @@
 {{/*
-The operator's permissions in the namespaces it serves. `get`: to check the owner of an existing object. `create`: an apply needs it beside
-`patch` when the object does not exist. `delete`: for the objects of a group that was removed from its Testnet.
+Returns the operator's permissions in the namespaces that it serves. It needs `get` to check the owner of an existing
+object. An apply needs `create` as well as `patch` if the object does not exist yet. `delete` is for the objects of a
+group that was removed from its Testnet.
 */}}
 {{- define "trellis.rules" -}}
 - apiGroups: [trellis.dev]
   resources: [testnets]
-  # delete: when its ttl has expired.
+  # The operator deletes a Testnet when its ttl has expired.
   verbs: [list, watch, delete]
 - apiGroups: [trellis.dev]
   resources: [testnets/status]
@@ -13,14 +14,15 @@ The operator's permissions in the namespaces it serves. `get`: to check the owne
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, list, watch, create, patch, delete]
-# The gate of a release waits until these have updated the pods that a Testnet selects.
+# An experiment that gates a release waits until these workloads have updated the pods that a Testnet selects.
 - apiGroups: [apps]
   resources: [deployments, daemonsets]
   verbs: [get]
 - apiGroups: ['']
   resources: [services, configmaps]
   verbs: [get, list, watch, create, patch, delete]
-# No get, list or watch. The policy in confinement.yaml limits these verbs to its own.
+# The operator cannot get, list or watch Secrets. The policy in confinement.yaml limits the other verbs to its own
+# Secrets.
 - apiGroups: ['']
   resources: [secrets]
   verbs: [create, patch, delete]
@@ -36,9 +38,11 @@ The operator's permissions in the namespaces it serves. `get`: to check the owne
   verbs: [get, list, watch, create, patch, delete]
 - apiGroups: ['']
   resources: [pods]
-  # delete: one that its StatefulSet would not replace. patch: gives a pod its own image again when a runner has not.
+  # The operator deletes a pod that its StatefulSet would not replace. It patches a pod to restore its image if a runner
+  # has failed to do so.
   verbs: [list, watch, delete, patch]
-# For the label by which a namespace lets Testnets select its pods. In a Role this covers only that Role's namespace.
+# The operator reads the label by which a namespace lets Testnets select its pods. In a Role, this covers only that
+# Role's namespace.
 - apiGroups: ['']
   resources: [namespaces]
   verbs: [get]
@@ -50,14 +54,14 @@ The operator's permissions in the namespaces it serves. `get`: to check the owne
   verbs: [list, watch, create, patch]
 - apiGroups: [trellis.dev]
   resources: [chaosexperiments]
-  # create, delete: the runs of a schedule or of repeats.
+  # The operator creates and deletes the runs of a schedule or of repeats.
   verbs: [get, list, watch, create, delete]
 - apiGroups: [trellis.dev]
   resources: [chaosexperiments/status]
   verbs: [patch]
 - apiGroups: [batch]
   resources: [jobs]
-  # delete: of an experiment that is aborted or over.
+  # The operator deletes the Job of an experiment that is aborted or over.
   verbs: [get, list, watch, create, delete]
 - apiGroups: ['']
   resources: [serviceaccounts]
@@ -75,29 +79,30 @@ The operator's permissions in the namespaces it serves. `get`: to check the owne
 - apiGroups: [trellis.dev]
   resources: [chaosexperiments/status]
   verbs: [patch]
-# For the logs of the nodes in the evidence, without the lines of earlier experiments.
+# The runner reads the logs of the nodes for the evidence, without the lines of earlier experiments.
 - apiGroups: ['']
   resources: [pods/log]
   verbs: [get]
 - apiGroups: [trellis.dev]
   resources: [chaosexperiments]
   verbs: [list]
-# For its journal, and the genesis of the testnet.
+# The runner needs these for its journal, and for the genesis of the testnet.
 - apiGroups: ['']
   resources: [configmaps]
   verbs: [get, create, patch]
 - apiGroups: ['']
   resources: [pods]
-  # delete: faults that kill pods. patch: faults that replace their images.
+  # Some faults delete pods, and others patch them to replace their images.
   verbs: [list, watch, delete, patch]
-# For pods that a Testnet selects: whether their namespace has opted in, and the addresses at which their peers dial them.
+# For pods that a Testnet selects, the runner reads whether their namespace has opted in, and at which addresses their
+# peers dial them.
 - apiGroups: ['']
   resources: [namespaces]
   verbs: [get]
 - apiGroups: ['']
   resources: [services]
   verbs: [list]
-# For the reason why a kubelet ends a container, and to report when its faults begin and end.
+# The runner reads why a kubelet has ended a container, and reports when its own faults begin and end.
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [list, watch, create, patch]

@@ -41,9 +41,10 @@ spec:
       serviceAccountName: {{ $name }}
       automountServiceAccountToken: true
       enableServiceLinks: false
-      # To find the processes of a pod, whichever container runtime has started them.
+      # The agent needs this to find the processes of a pod, whichever container runtime has started them.
       hostPID: true
-      # An agent waits for the end of its leases, and then removes its rules. Without a fault it ends immediately.
+      # Before it exits, an agent waits until the leases of its faults have expired, and then removes its rules. Without
+      # a fault it exits immediately.
       terminationGracePeriodSeconds: 60
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
@@ -93,15 +94,16 @@ spec:
             readOnlyRootFilesystem: true
             capabilities:
               drop: [ALL]
-              # To open the network namespace of another user's process, to enter it, and to write its rules.
-              # KILL is for pauses, kills and restarts in the pods that a Testnet selects.
+              # The first three let the agent open the network namespace of another user's process, enter it, and write
+              # its rules. KILL is for pauses, kills and restarts in the pods that a Testnet selects.
               add: [SYS_PTRACE, SYS_ADMIN, NET_ADMIN, KILL]
           terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - name: state
               mountPath: /run/trellis-agent
       volumes:
-        # The leases, so that the next agent continues those of one that was killed.
+        # This volume stores the leases of the faults in force, so that a new agent can take over from one that was
+        # killed.
         - name: state
           hostPath:
             path: /run/{{ $name }}

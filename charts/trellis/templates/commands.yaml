@@ -22,7 +22,8 @@ spec:
       expression: 'has(variables.spec.variations) ? variables.spec.variations : dyn({})'
     - name: images
       expression: {{ include "trellis.wildcards" .Values.limits.experimentImages | toJson | toJson }}
-    # A script is JSON in an annotation, which no expression can read. It may use those fields only with this mark.
+    # A script is JSON in an annotation, which a CEL expression cannot parse. So a script may use privileged fields only
+    # if the experiment also has this annotation.
     - name: isScriptPrivileged
       expression: dyn(object).metadata.?annotations[?'trellis.dev/privileged-script'].hasValue()
     - name: privileged
@@ -42,7 +43,8 @@ spec:
         variables.privileged[0] + ' runs your own program or request beside the keys of the testnet: remove it, ' +
         (variables.privileged[0].endsWith('.image') ? "use an image of limits.experimentImages in the operator's chart, " : '') +
         'or ask for the permission to '
-  # The operator passes by its own permissions, for the runs of a schedule. One expression may ask for only two.
+  # The operator, which creates the runs of a schedule, passes these checks with its own permissions. They are separate
+  # expressions because one expression may ask the authorizer only twice.
   validations:
     - expression: >-
         size(variables.privileged) == 0 || variables.onlyStops ||
@@ -50,14 +52,15 @@ spec:
         authorizer.group('batch').resource('jobs').namespace(request.namespace).check('create').allowed()
       reason: Forbidden
       messageExpression: variables.advice + 'create pods or jobs in this namespace'
-    # The answer to a patch contains the Secret.
+    # The permission to patch counts as reading, because the answer to a patch contains the Secret.
     - expression: >-
         size(variables.privileged) == 0 || variables.onlyStops ||
         authorizer.group('').resource('secrets').namespace(request.namespace).check('get').allowed() ||
         authorizer.group('').resource('secrets').namespace(request.namespace).check('patch').allowed()
       reason: Forbidden
       messageExpression: variables.advice + 'get secrets in this namespace'
-    # The plan has the Testnet's spec for the runner, and the end of the faults.
+    # Only the operator may write `status.plan`, because it has the Testnet's spec for the runner, and the time at which
+    # the faults end.
     - expression: >-
         oldObject == null || !dyn(object).?status.?plan.hasValue() || dyn(object).?status.?plan == dyn(oldObject).?status.?plan ||
         authorizer.group('apps').resource('statefulsets').namespace(request.namespace).check('create').allowed()
@@ -73,7 +76,7 @@ spec:
   policyName: {{ $name }}
   validationActions: [Deny]
 ---
-# The operator binds it only to the runners of experiments that have passed the policy.
+# The operator binds this role only to the runners of experiments that have passed the policy.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,7 +1,8 @@
 {{- if and .Values.rbac.create .Values.rbac.confine }}
 {{- $name := printf "%s-confinement" (include "trellis.fullname" .) }}
 {{- $operator := printf "system:serviceaccount:%s:%s" .Release.Namespace (include "trellis.serviceAccount" .) }}
-# Roles cannot select objects by label, so this policy keeps the operator and the runners away from those of others (SECURITY.md).
+# Roles cannot select objects by label, so this policy keeps the operator and the runners away from the objects of other
+# applications (SECURITY.md).
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -44,7 +45,8 @@ spec:
       expression: >-
         variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'trellis-operator' ||
         variables.old.?ownerReferences.orValue([]).exists(owner, owner.apiVersion.startsWith('trellis.dev/'))
-    # `kill: { how: pod }` on a pod that a Testnet selects. A policy cannot read that Testnet, so the runner compares the labels.
+    # This is true when a runner deletes a pod that a Testnet selects, for `kill: { how: pod }`. A policy cannot read
+    # that Testnet, so the runner itself compares the labels.
     - name: killsSelected
       expression: >-
         !variables.isOperator && request.operation == 'DELETE' && variables.kind == 'pods' &&
@@ -52,20 +54,21 @@ spec:
         variables.labels[?'app.kubernetes.io/part-of'].orValue('') != 'trellis' &&
         variables.old.?ownerReferences.orValue([]).exists(owner, owner.?controller.orValue(false) && !(owner.kind in ['Job', 'Node'])) &&
         !dyn(oldObject).spec.?hostNetwork.orValue(false) && !dyn(oldObject).spec.?hostPID.orValue(false)
-    # The experiment of a runner that has an account of its own.
+    # This is the name of the experiment if the caller is a runner with an account of its own, and otherwise empty.
     - name: experiment
       expression: >-
         request.userInfo.username.endsWith('--runner') ?
         request.userInfo.username.substring(request.userInfo.username.lastIndexOf(':') + 1, size(request.userInfo.username) - 8) : ''
-    # The pod that is created, or the template of pods. A change of a pod can add nothing of what follows.
+    # This is the spec of the new pod, or the pod template of a Job or StatefulSet. An update of an existing pod cannot
+    # add anything that the rules below forbid.
     - name: pods
       expression: >-
         object == null ? dyn([]) : variables.kind in ['jobs', 'statefulsets'] ? dyn([dyn(object).spec.template.spec]) :
         variables.kind == 'pods' && oldObject == null ? dyn([dyn(object).spec]) : dyn([])
-    # What the chart's own values name is allowed.
+    # Anything that the chart's own values name, such as a pull secret, is allowed.
     - name: ofChart
       expression: {{ list .Values.nodes.pod .Values.nodes.imagePullSecrets .Values.runner.pod | toJson | toJson | toJson }}
-    # The names of the Secrets of testnets (operator/build), and those that Testnets may use.
+    # This pattern matches the Secrets that the operator creates for testnets, and those that `limits.secrets` allows.
     - name: secrets
       expression: {{ printf "(--testnet|--setup[.]\\w+|-[^.]+[.]([0-9a-f]{10}|env))$|%s" (include "trellis.wildcards" .Values.limits.secrets) | toJson | toJson }}
     - name: accounts
@@ -94,7 +97,8 @@ spec:
           'trellis.dev/experiment' in variables.labels && variables.experiment in ['', string(variables.labels['trellis.dev/experiment'])])
       reason: Forbidden
       message: a runner may change only the pods of nodes and steps, and the objects of its own experiment
-    # The remaining rules keep them from getting more through the pods that they create. Kubernetes gives a pod the pull secrets of its account.
+    # The remaining rules keep the operator and the runners from gaining permissions through the pods that they create.
+    # Kubernetes gives a pod the pull secrets of its service account.
     - expression: >-
         (variables.volumes.filter(volume, has(volume.secret)).map(volume, [volume.secret.secretName]) +
           variables.pods.filter(pod, variables.kind != 'pods').map(pod, pod.?imagePullSecrets.orValue([]).map(secret, secret.name)) +

@@ -1,6 +1,9 @@
 {{- if .Values.podMonitor.enabled }}
 {{- $monitor := "trellis.podMonitor" -}}
-{{- /* honorLabels: series about a testnet have that testnet's namespace, not the operator's. */ -}}
+{{- /*
+The monitors set honorLabels, so that a series about a testnet keeps that testnet's namespace and does not get the
+operator's.
+*/ -}}
 {{- include $monitor (dict "root" . "name" "operator" "port" "metrics" "own" true "selector" (include "trellis.selector" . | fromYaml)) }}
 ---
 {{- /* Nodes set these labels on their own series; for `up` and the others Prometheus adds them. */ -}}

@@ -17,7 +17,7 @@ metadata:
   name: {{ $name }}
   labels: {{- include "trellis.resultsLabels" . | nindent 4 }}
 rules:
-  # To check the tokens of runners.
+  # The store checks the tokens of runners.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
     verbs: [create]

@@ -23,7 +23,8 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- include "trellis.resultsLabels" . | nindent 4 }}
 spec:
-  # It has the index of the results in memory, so there are never two. Runners and commands wait for the next one.
+  # The store keeps the index of the results in memory, so two must never run at once. While it is replaced, runners and
+  # commands wait.
   replicas: 1
   strategy:
     type: Recreate
@@ -90,7 +91,7 @@ spec:
           ports:
             - name: api
               containerPort: 8083
-          # It listens once it has read the index.
+          # The store listens only after it has read its index.
           startupProbe:
             tcpSocket:
               port: api
@@ -181,7 +182,7 @@ spec:
     - ports:
         - port: 8083
           protocol: TCP
-  # To the API server and the bucket, also where the namespace denies all egress.
+  # The store must reach the API server and the bucket, even if the namespace denies all egress.
   egress:
     - {}
 {{- end }}

@@ -1,6 +1,6 @@
 {{- if .Values.rbac.create }}
 {{- $name := include "trellis.operator" . }}
-# For the lease, in the operator's own namespace.
+# This role covers the lease of the leader election, in the operator's own namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -47,7 +47,7 @@ metadata:
   namespace: {{ . }}
   labels: {{- include "trellis.labels" $ | nindent 4 }}
   annotations:
-    # Experiments that run while the release is uninstalled still need it.
+    # Experiments that are running when the release is uninstalled still need this role.
     helm.sh/resource-policy: keep
 rules: {{- include "trellis.runnerRules" $ | nindent 2 }}
 ---
@@ -72,7 +72,7 @@ metadata:
 rules:
   {{- include "trellis.rules" . | nindent 2 }}
   {{- include "trellis.bindRunner" . | nindent 2 }}
-  # To detect lost machines.
+  # The operator watches Kubernetes nodes to detect lost machines.
   - apiGroups: ['']
     resources: [nodes]
     verbs: [list, watch]
@@ -83,7 +83,7 @@ metadata:
   name: {{ include "trellis.runner" . }}
   labels: {{- include "trellis.labels" . | nindent 4 }}
   annotations:
-    # Experiments that run while the release is uninstalled still need it.
+    # Experiments that are running when the release is uninstalled still need this role.
     helm.sh/resource-policy: keep
 rules: {{- include "trellis.runnerRules" . | nindent 2 }}
 ---
@@ -98,7 +98,7 @@ roleRef:
   name: {{ $name }}
 subjects: {{- include "trellis.subject" . | nindent 2 }}
 ---
-# To detect lost machines sooner, by the leases that their kubelets renew.
+# This role lets the operator detect lost machines sooner, by the leases that their kubelets renew.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

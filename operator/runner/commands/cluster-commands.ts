@@ -1,4 +1,4 @@
-// The steps and checks of an experiment in a cluster.
+// Runs the user's commands and requests (the steps and checks of an experiment) in a cluster.
 import { apiSettingsOf } from '../../../api/client/client-api.ts'
 import type { UserCommand } from '../../../api/experiment/commands.ts'
 import { requestUrl } from '../../../api/experiment/user-checks.ts'
@@ -16,8 +16,9 @@ function imageOf({ image }: UserCommand): string {
   return image
 }
 
+/** Returns the `Commands` of one chain. Commands run in pods, while the runner sends requests itself. */
 export const clusterCommands = (
-  { given: { testnet, expanded }, pods }: ChainInPods,
+  { input: { testnet, expanded }, pods }: ChainInPods,
   { secrets, endpointsOf, variablesAt }: CommandView,
   commandPods: CommandPods,
 ): Commands => ({
@@ -25,7 +26,7 @@ export const clusterCommands = (
   urlsOf: node => Object.values(endpointsOf(node)),
   outputDelayMs: OUTPUT_DELAY_MS,
   timeoutHint: 'its network policy allows only the pods of the testnet and DNS',
-  // So a quota or a missing image shows before the first fault, and each step begins on time.
+  // The pods start early, so that a quota or a missing image shows before the first fault and each step begins on time.
   prepare: async commands => {
     await Promise.all([...new Set(commands.map(imageOf))].map(image => commandPods.shared(image)))
   },

@@ -1,8 +1,9 @@
-// A pod for steps and checks, and what its status says. Pure. The experiment chooses only its image: commands and their variables
-// come from the runner, so the spec has no key.
+// Builds a pod for steps and checks, and reads its status. The experiment chooses only the image. The runner sends the
+// commands and their variables later, so the pod's spec contains no key. Pure.
 
 import { TOOLS_FOLDER } from '../../../api/cluster/pod-layout.ts'
 import type { Testnet } from '../../../api/testnet/testnet.ts'
+import { required } from '../../../foundation/required.ts'
 import { withoutRights } from '../../build/security.ts'
 import { INSTALLED_NODE } from '../../build/sidecar.ts'
 import { commandLabels, EXPERIMENT_LABEL } from '../../chaos/names.ts'
@@ -11,7 +12,7 @@ import type { Intent } from '../../runtime/writer.ts'
 
 const SERVER = 'command-server.js'
 const COMMAND_USER = 65_532
-/** Reasons for waiting that do not pass soon. */
+/** A pod that waits for one of these reasons counts as lost, because they do not pass soon. */
 const STUCK = ['InvalidImageName', 'ErrImageNeverPull', 'ImagePullBackOff', 'CreateContainerError']
 
 export interface CommandPodInput {
@@ -21,10 +22,11 @@ export interface CommandPodInput {
   readonly tokenDigest: string
   readonly lastsMs: number
   readonly testnet: Testnet
-  /** The pod of the runner. The new one runs in the same pool of machines, and is deleted with it. */
+  /** The pod of the runner. The new pod runs in the same pool of machines, and is deleted together with it. */
   readonly runner: Pod
 }
 
+/** Returns a pod that runs the command server in the user's image, and ends after `lastsMs` at the latest. */
 export function commandPod({
   name,
   image,
@@ -33,8 +35,12 @@ export function commandPod({
   testnet: { spec },
   runner,
 }: CommandPodInput): Intent<Pod> {
-  const { nodeSelector, tolerations, affinity, priorityClassName, imagePullSecrets, containers } = runner.spec!
-  const ofRunner = containers[0]!
+  const { nodeSelector, tolerations, affinity, priorityClassName, imagePullSecrets, containers } = required(
+    runner.spec,
+    "the spec of the runner's pod",
+  )
+  const ofRunner = required(containers[0], "the runner's container")
+  const runnerUid = required(runner.metadata.uid, "the uid of the runner's pod")
   const common = {
     resources: ofRunner.resources ?? {},
     securityContext: withoutRights,
@@ -45,16 +51,16 @@ export function commandPod({
     kind: 'Pod',
     metadata: {
       name,
-      namespace: runner.metadata.namespace!,
+      namespace: required(runner.metadata.namespace, "the runner's namespace"),
       labels: { ...spec.defaults.pod?.labels, ...commandLabels(runner.metadata.labels?.[EXPERIMENT_LABEL] ?? '') },
       annotations: { ...spec.defaults.pod?.annotations },
-      ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name: runner.metadata.name, uid: runner.metadata.uid! }],
+      ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name: runner.metadata.name, uid: runnerUid }],
     },
     spec: {
       restartPolicy: 'Never',
-      // Ends it when no runner does.
+      // This deadline ends the pod if no runner does.
       activeDeadlineSeconds: Math.max(1, Math.ceil(lastsMs / 1_000)),
-      // So the first process is that of the sandbox, which reaps the orphans of commands.
+      // With a shared namespace, the first process is the sandbox's, which reaps the orphans of commands.
       shareProcessNamespace: true,
       terminationGracePeriodSeconds: 1,
       automountServiceAccountToken: false,
@@ -104,6 +110,7 @@ export function commandPod({
 
 type CommandPodState = { readonly is: 'waiting' | 'lost'; readonly reason: string } | { readonly is: 'running' }
 
+/** Returns whether the pod runs, is still waiting to start, or is lost for good. */
 export function commandPodState({ metadata, status = {} }: Pod): CommandPodState {
   const installing = status.initContainerStatuses?.find(
     ({ name, state }) => name === 'install-server' && state?.terminated?.exitCode !== 0,

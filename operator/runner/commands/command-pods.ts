@@ -19,7 +19,7 @@ import { type CommandPodInput, commandPod, commandPodState } from './command-pod
 const POLL_MS = 250
 const REQUEST_WITHIN_MS = 15_000
 const PROBE = { withinMs: 2_000, maxBytes: 1_024, agent: false }
-/** More than the commands that a run can have. */
+/** One page of this size lists all pods that a run can leave behind. */
 const MAX_LEFT_PODS = 500
 
 interface CommandPodsOptions extends Pick<CommandPodInput, 'testnet'> {
@@ -53,7 +53,10 @@ export class CommandPods {
     this.#options = options
   }
 
-  /** Returns the pod for all commands of this image that run once. It replaces a pod that was lost. @throws why none starts */
+  /**
+   * Returns the pod that all one-off commands with this image share, and replaces it if it was lost.
+   * @throws An error that says why no pod starts.
+   */
   shared(image: string): Promise<StartedPod> {
     const start = () => this.#start(image)
     const keepIfRunning = async (started: StartedPod) =>
@@ -63,12 +66,17 @@ export class CommandPods {
     return next
   }
 
-  /** Returns a pod for this command alone, so that no other uses up its CPU time or its memory. @throws why it does not start */
+  /**
+   * Returns a pod for this command alone, so that no other command uses up its CPU time or memory.
+   * @throws An error that says why the pod does not start.
+   */
   own(id: string, image: string): Promise<StartedPod> {
     return this.#byCommand.getOrInsertComputed(id, () => this.#start(image))
   }
 
-  /** Deletes the pods. Never rejects, because they also end by their deadline, and are deleted with that of the runner. */
+  /**
+   * Deletes the pods. It never rejects, because they also end at their deadline, and are deleted with the runner's pod.
+   */
   async close(): Promise<void> {
     const { writer, signal } = this.#options
     this.#isClosed = true
@@ -104,7 +112,7 @@ export class CommandPods {
     let lost: string | undefined
     const exec: Exec = async (words, request) => {
       try {
-        // Another pod may have its address by now.
+        // A lost pod is never called again, because another pod may have its address by now.
         if (lost) throw new Error(lost)
         return await remote(words, request)
       } catch (error) {
@@ -128,7 +136,7 @@ export class CommandPods {
     }
   }
 
-  /** Returns undefined also when the API server cannot tell. */
+  /** Returns why the pod is lost, or undefined if it is not or the API server cannot tell. */
   async #whyLost({ metadata }: Pod): Promise<string | undefined> {
     try {
       const pod = await this.#options.api.get(resources.pods, metadata, AbortSignal.timeout(PROBE.withinMs))

@@ -38,7 +38,7 @@ async function chainWithService() {
     await pod('m-1', { parameters: { chainId: 'theirs' } }),
     await pod('portal', { parameters: outputs }, 1),
   ]
-  const chain = { given: { testnet, expanded: expand(testnet) }, target: { nodes } }
+  const chain = { input: { testnet, expanded: expand(testnet) }, target: { nodes } }
   return chain as unknown as ChainInPods
 }
 
@@ -55,7 +55,7 @@ test('commands get the secret outputs and the id of the chain, also if one node 
 
 test('commands on one chain get the outputs of another', async () => {
   const other = await chainWithService()
-  Object.assign(other.given.expanded, { name: 'zone' })
+  Object.assign(other.input.expanded, { name: 'zone' })
   const [view] = await readCommandViews([await chainWithService(), other], 'lab', signal)
   expect(view?.variablesAt('m-0')).toMatchObject({ TRELLIS_ZONE_PORTAL_ADMIN_PASSWORD: outputs.adminPassword })
 })

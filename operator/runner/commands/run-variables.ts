@@ -1,4 +1,4 @@
-// The variables of `trellis env` for the commands of a run in a cluster. Only the pods know some of them.
+// Collects the variables of `trellis env` for the commands of a run in a cluster. Some are known only to the pods.
 
 import { type Endpoints, environmentAt, type ServedBy, type ServedChain } from '../../../api/access.ts'
 import type { ChainVariables } from '../../../api/testnet/bridge.ts'
@@ -6,6 +6,7 @@ import { servesApplications } from '../../../api/testnet/roles.ts'
 import { variablesOfOther } from '../../../api/testnet/several-testnets.ts'
 import type { ChaosTarget } from '../../../chaos/target/target.ts'
 import { pause } from '../../../foundation/async/pause.ts'
+import { required } from '../../../foundation/required.ts'
 import { commandSecrets } from '../../../testnet/network/endpoints.ts'
 import { processesIn } from '../../../testnet/services.ts'
 import { readPodAccess } from '../../testnet/planning/pod-access.ts'
@@ -17,7 +18,7 @@ const ANSWER_WITHIN_MS = 30_000
 const RETRY_MS = 500
 
 export interface ChainInPods {
-  readonly given: RunInput
+  readonly input: RunInput
   readonly secrets: Secrets
   readonly target: ChaosTarget
   readonly pods: NodePods
@@ -28,7 +29,7 @@ export interface CommandView {
   /** The keys and passwords among the variables of all chains. */
   readonly secrets: readonly string[]
   readonly endpointsOf: (node: string) => Endpoints
-  /** In a run on several testnets, they include the variables that name each. */
+  /** Returns the variables for a command at this node. With several testnets, they include those that name each one. */
   readonly variablesAt: (node: string) => ChainVariables
 }
 
@@ -41,7 +42,7 @@ export async function readCommandViews(
   const named: Record<string, string> = {}
   const secrets: string[] = []
   return await Array.fromAsync(chains, async (chain): Promise<CommandView> => {
-    const { testnet, expanded } = chain.given
+    const { testnet, expanded } = chain.input
     const access = await readAccess(chain, namespace, signal)
     const ownVariablesAt = (node: string): ChainVariables => {
       const present = withPresentUrls(access, chain)
@@ -64,23 +65,26 @@ function nodeIn({ testnet, nodes }: ServedChain, name: string): ServedBy {
   return node
 }
 
-/** A selected pod has no lasting name, so its URL has its present address. */
+/** Returns the chain with the present addresses of selected pods, which have no lasting host names. */
 function withPresentUrls(access: ServedChain, { pods }: ChainInPods): ServedChain {
   if (!(pods instanceof SelectedPods)) return access
   return { ...access, nodes: access.nodes.map(node => ({ ...node, endpoints: { rpc: pods.urlOf(node.name) } })) }
 }
 
-function askPods({ given: { testnet, expanded }, target }: ChainInPods, namespace: string, signal: AbortSignal) {
+function askPods({ input: { testnet, expanded }, target }: ChainInPods, namespace: string, signal: AbortSignal) {
   const asked = processesIn(expanded).map((each, index) => ({
     ...each,
-    statusUrl: target.nodes[index]!.endpoint.statusUrl,
+    statusUrl: required(target.nodes[index], 'node', each.name).endpoint.statusUrl,
   }))
   return readPodAccess(testnet, namespace, asked, signal)
 }
 
-/** Waits for the services and for one node, because the run would lack their variables to its end. */
+/**
+ * Waits until all services and at least one node answer, because the run would otherwise lack their variables until its
+ * end.
+ */
 async function readAccess(chain: ChainInPods, namespace: string, signal: AbortSignal) {
-  const { expanded } = chain.given
+  const { expanded } = chain.input
   for (const deadline = Date.now() + ANSWER_WITHIN_MS; ; await pause(RETRY_MS, signal)) {
     const access = await askPods(chain, namespace, signal)
     const isSilent = ({ name }: { readonly name: string }): boolean => access.silent.includes(name)

@@ -11,7 +11,7 @@ import { inUrl, type NodePods } from './pod-addresses.ts'
 const READ_TOKEN_EVERY_MS = 60_000
 const GATE = { withinMs: 5_000, tries: 3, againMs: 200 }
 
-/** Returns the client for the pod that a node has at the time of each request. */
+/** Returns a function that gives the net agent's client for a node. Each request goes to the node's present pod. */
 export function agentClients(pods: NodePods, port: number, notAfter: number): (node: string) => AgentClient {
   let last: { readonly token: Promise<string>; readonly at: number } | undefined
   const token = (): Promise<string> => {
@@ -28,8 +28,8 @@ export function agentClients(pods: NodePods, port: number, notAfter: number): (n
 }
 
 /**
- * Gives every pod the gate with which its sidecar holds the peers of a starting client, also the pods that come later. Never
- * rejects: a client that starts without a gate says so in the record.
+ * Installs a *gate* in every pod, including pods that come later. With the gate, a sidecar holds back the peers of a
+ * starting client. It never rejects, because a client that starts without a gate says so in the record.
  */
 export async function installGates(
   { nodes }: Pick<ExpandedTestnet, 'nodes'>,

@@ -1,4 +1,5 @@
-// Asks the nodes and net agents of a run for their builds. The Testnet's condition may be a few seconds behind.
+// Asks the nodes and net agents of a run which build of Trellis they are. The Testnet's condition says the same, but
+// may be a few seconds behind.
 import pLimit from 'p-limit'
 import { askNode, MAX_STATUS_REQUESTS } from '../../../chaos/target/node-watcher.ts'
 import { requestText } from '../../../foundation/net/http-request.ts'
@@ -13,7 +14,9 @@ import type { NodePods } from './pod-addresses.ts'
 const ANSWER_WITHIN_MS = 5_000
 const MAX_ANSWER_BYTES = 1_024
 
-/** Returns those that are of another build than this runner. What does not answer is left to the preflight. */
+/**
+ * Returns the nodes and net agents of another build than this runner. The preflight reports those that do not answer.
+ */
 export async function findOtherBuilds(
   { testnet, expanded, stored }: RunInput,
   pods: NodePods,

@@ -1,4 +1,4 @@
-// The end of a container's log, as a runner reads it.
+// Reads the end of a container's log from the API server.
 import type { Api } from '../../runtime/api.ts'
 import { type ObjectName, objectPath, resources } from '../../runtime/resource.ts'
 

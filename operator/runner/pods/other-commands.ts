@@ -1,4 +1,5 @@
-// The commands that another build gives the clients in pods: those that they would have if the Testnet named that build.
+// A fault can start a client with another release or other arguments. This file derives the command for that, as if the
+// Testnet itself had named that build.
 
 import type { SidecarConfig } from '../../../api/configs/sidecar-config.ts'
 import type { OtherBuild } from '../../../api/control/node-action.ts'
@@ -21,7 +22,7 @@ export function otherCommands(
     const expanded = expand({ ...testnet, spec }, genesis)
     return containerConfigs({ expanded, adminToken, direct }, node => nodeHost(name, node, namespace))
   }
-  // By the build of a fault, which is the same for all its targets.
+  // The configurations are cached by the build, which is the same for all targets of a fault.
   const known = new Map<string, ReturnType<typeof configsWith>>()
   return (node: string, build: OtherBuild): readonly string[] => {
     const config = known

@@ -3,7 +3,7 @@
 import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
 import { processesIn } from '../../../testnet/services.ts'
 import type { ExpandedTestnet } from '../../../testnet/spec.ts'
-import { OWN_IMAGE_ANNOTATION, podOfNode, testnetSelector } from '../../build/names.ts'
+import { OWN_IMAGE_ANNOTATION, servingPodName, testnetSelector } from '../../build/names.ts'
 import { NODE_CONTAINER } from '../../build/stateful-set.ts'
 import type { Api } from '../../runtime/api.ts'
 import { Informer } from '../../runtime/informers/informer.ts'
@@ -16,22 +16,22 @@ export interface PodAddress {
   readonly name: string
   readonly uid: string
   readonly ip: string
-  /** The address of its machine. */
+  /** The address of the machine on which the pod runs. */
   readonly machineIp: string
-  /** Image of the node. */
+  /** The image of the node's container. */
   readonly image: string
   /** The image with which the pod was made, when a fault has replaced it. */
   readonly ownImage?: string | undefined
 }
 
-/** `container`: that of the node in a selected pod. */
+/** Called when a node's pod begins to go away. For a selected pod, `container` names the node's container. */
 export type OnPodLeaving = (node: string, pod: Pod, container?: string) => void
 
-/** The pods in which the nodes run, also those that a Testnet only selects. */
+/** The pods in which the nodes run, whether the Testnet has made them or only selects them. */
 export type NodePods = Pick<PodAddresses, 'of' | 'onChange' | 'history' | 'images'>
 
 export class PodAddresses {
-  /** Fed by the same watch. */
+  /** The watch of the pods feeds these two as well. */
   readonly images = new PodImages()
   readonly history: PodHistory
   readonly #events: Informer<Event>
@@ -55,13 +55,13 @@ export class PodAddresses {
       selection: { namespace, fieldSelector: 'reason=Killing' },
       onChange: ({ kind, object: { regarding, note = '' } }) => {
         const node = this.#names.get(regarding?.name ?? '')
-        // The status of a pod has all other reasons.
+        // Only these two causes need the event, because the pod's status shows all others.
         if (node !== undefined && kind !== 'deleted' && this.#events.hasSynced && /probe|sandbox/.test(note))
           this.history.explain(node, 'Killing', note, Date.now())
       },
     })
-    this.#keys = new Map(nodes.map(node => [node.name, keyOf({ namespace, name: podOfNode(name, node) })]))
-    this.#names = new Map(nodes.map(node => [podOfNode(name, node), node.name]))
+    this.#keys = new Map(nodes.map(node => [node.name, keyOf({ namespace, name: servingPodName(name, node) })]))
+    this.#names = new Map(nodes.map(node => [servingPodName(name, node), node.name]))
     const [[label, value]] = Object.entries(testnetSelector(name)) as [[string, string]]
     this.#informer = new Informer<Pod>(api, resources.pods, {
       selection: { namespace, labelSelector: `${label}=${value}` },
@@ -86,18 +86,19 @@ export class PodAddresses {
     await unlessAborted(this.#informer.synced, signal)
   }
 
-  /** Undefined while the node has no pod with an address. */
+  /** Returns the address of the node's pod, or undefined while it has no pod with an address. */
   of(node: string): PodAddress | undefined {
     const pod = this.#informer.store.get(this.#keys.get(node) ?? '')
     return pod && podAddressOf(pod)
   }
 
-  /** The listener is called with the node's name when its pod's address has changed or is gone. */
+  /** Adds a listener, which gets the name of a node whenever the address of its pod has changed or is gone. */
   onChange(listener: (node: string) => void): void {
     this.#listeners.add(listener)
   }
 }
 
+/** Returns the address of the pod, or undefined if it has none yet, is terminating or has ended. */
 export function podAddressOf(pod: Pod): PodAddress | undefined {
   const { metadata, spec, status } = pod
   if (isTerminating(pod) || !status?.podIP || ['Succeeded', 'Failed'].includes(status.phase ?? '')) return undefined
@@ -111,5 +112,5 @@ export function podAddressOf(pod: Pod): PodAddress | undefined {
   }
 }
 
-/** The address as part of a URL. */
+/** Returns the IP address as it is written in a URL, which puts IPv6 in brackets. */
 export const inUrl = (ip: string): string => (ip.includes(':') ? `[${ip}]` : ip)

@@ -1,4 +1,4 @@
-// Requests to the supervisors in the pods of a testnet (api/cluster/pod-supervisor.ts).
+// Sends requests to the node supervisors in the pods of a testnet (api/cluster/pod-supervisor.ts).
 
 import type { Duplex } from 'node:stream'
 import {
@@ -18,38 +18,41 @@ import { ConnectionLost, connectRpc, type RemoteCalls } from '../../../foundatio
 import type { PodCalls } from '../../../runtime/supervisor/pod-supervisor.ts'
 import type { PodHistory } from './pod-history.ts'
 
-/** A supervisor that does not answer within this time counts as unreachable. */
+/** A node supervisor that does not answer within this time counts as unreachable. */
 const READ_WITHIN_MS = 5_000
-/** The time for an action, besides that of a shutdown. A power loss changes files. */
+/** An action may take this long, plus the time of a shutdown. A power loss is slow because it changes files. */
 const ACT_WITHIN_MS = 15_000
 
 export interface PodControlOptions {
-  /** Returns the node's pod with the URL of its supervisor; undefined while it has none. */
+  /** Returns the node's pod with the URL of its node supervisor, or undefined while the node has no pod. */
   readonly podOf: (node: string) => { readonly uid: string; readonly url: string } | undefined
   readonly adminToken: string
   /** How long a client may take to shut down. */
   readonly stopsWithinMs: number
-  /** It gets the ends that the supervisors report. */
+  /** This history receives the exits that the node supervisors report. */
   readonly history: PodHistory
 }
 
 export class PodControl {
   readonly #options: PodControlOptions
-  /** By node, the time of the last end that its supervisor has reported. */
+  /** The time of the last reported exit of each node. */
   readonly #seen = new Map<string, number>()
 
   constructor(options: PodControlOptions) {
     this.#options = options
   }
 
-  /** @throws NodeRefused, and an Error when no supervisor answers */
+  /** Has the node supervisor carry out the action. @throws NodeRefused, or an Error if it does not answer. */
   async act(node: string, action: NodeAction, signal: AbortSignal, terms?: PodActionOptions): Promise<ProcessAct> {
     const shutsDown = action === 'halt' || action === 'restart' || action === 'restore'
     const withinMs = ACT_WITHIN_MS + (shutsDown ? Math.max(USUAL_STOP_TIMEOUT_MS, this.#options.stopsWithinMs) : 0)
     return supervisorActSchema.parse(await this.#call(node, calls => calls.act(action, terms), withinMs, signal))
   }
 
-  /** Returns the state of the node, and collects the ends of its processes. Undefined when no supervisor runs. @throws as `act` */
+  /**
+   * Returns the state of the node, and adds the exits of its processes to the history. Returns undefined if no node
+   * supervisor runs. It throws what `act` throws.
+   */
   async read(node: string, signal?: AbortSignal): Promise<SupervisorReport | undefined> {
     const { history, podOf } = this.#options
     const pod = podOf(node)

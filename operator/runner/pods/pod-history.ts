@@ -1,5 +1,5 @@
-// What happens to the pods of a testnet during a run: the ends of processes, and the times in which Kubernetes keeps a node from
-// running. Pure: pods and times are arguments.
+// Records what happens to the pods of a testnet during a run: the exits of processes, and the *interruptions*, which
+// are the times in which Kubernetes keeps a node from running. Pure: pods and times are arguments.
 
 import { processContainer } from '../../../api/cluster/pod-layout.ts'
 import { type AddressWait, MAX_POD_EXITS, SUPERVISOR_STOPPING } from '../../../api/cluster/pod-supervisor.ts'
@@ -12,6 +12,7 @@ import {
   MAX_NODE_ERRORS,
   type NodeExit,
 } from '../../../chaos/journal/record.ts'
+import { required } from '../../../foundation/required.ts'
 import { truncated } from '../../../foundation/text/truncated.ts'
 import { OWN_IMAGE_ANNOTATION } from '../../build/names.ts'
 import { DATA_VOLUME, NODE_CONTAINER } from '../../build/stateful-set.ts'
@@ -24,11 +25,11 @@ import {
   nodeContainer,
 } from '../../testnet/observing/pods.ts'
 
-/** The exit code of a container that SIGKILL has ended. No supervisor sends that to itself. */
+/** The exit code of a container that SIGKILL has ended. No node supervisor sends that signal to itself. */
 const KILLED = 137
 /** The kubelet's reasons for an end that the container's program did not cause. */
 const OUTSIDE_ENDS = ['Unknown', 'ContainerStatusUnknown']
-/** An event and the change of the pod that it explains arrive within this time of each other, besides a shutdown. */
+/** An event and the change of the pod that it explains arrive within this time of each other. */
 const EXPLAINS_WITHIN_MS = 60_000
 const MAX_MESSAGE_CHARS = 200
 const DNS = 'DNS'
@@ -37,7 +38,10 @@ type Reason = Interruption['reasons'][number]
 export type ContainerEnd = ReturnType<typeof endsIn>[number]
 
 export interface PodHistoryOptions {
-  /** For pods without a supervisor, the caller says whether their data outlasts them, and explains the ends of their containers. */
+  /**
+   * Set this for selected pods, which have no node supervisor. It says whether a node's data outlasts its pod. The
+   * caller then also explains why containers have ended.
+   */
   readonly dataOfSelected?: (node: string, pod: Pod) => 'kept' | 'lost'
   /** The limits that the Testnet itself sets, by node. */
   readonly memoryLimits?: ReadonlyMap<string, string | undefined> | undefined
@@ -47,13 +51,15 @@ export class PodHistory {
   readonly #exits = new Map<string, readonly NodeExit[]>()
   readonly #interruptions: Interruption[] = []
   readonly #open = new Map<string, Interruption>()
-  /** By node, its last wait for DNS. It has a container then, so this is not among the open interruptions. */
+  /**
+   * The last wait for DNS of each node. Its container runs during that wait, so it is not among the open interruptions.
+   */
   readonly #waits = new Map<string, Interruption>()
   readonly #pods = new Map<string, Pod>()
-  /** By node, the pod or the container that is known to be ending. */
+  /** The id of each node's pod or container that is known to be ending. */
   readonly #leaving = new Map<string, string | undefined>()
   readonly #unreachable = new Set<string>()
-  /** By node, the last event about the end of a container. */
+  /** The last event about the end of each node's container. */
   readonly #explanations = new Map<string, Reason>()
   readonly #memoryLimits: ReadonlyMap<string, string | undefined>
   readonly #dataOfSelected: ((node: string, pod: Pod) => 'kept' | 'lost') | undefined
@@ -87,7 +93,7 @@ export class PodHistory {
     this.#exits.set(node, [...this.exitsOf(node), ...exits.map(exit => ({ node, ...exit }))].slice(-MAX_POD_EXITS))
   }
 
-  /** Takes the last wait for DNS that the node's supervisor reports. */
+  /** Records the last wait for DNS that the node supervisor reports. */
   waitedForAddresses(node: string, { from, to, nodes }: AddressWait): void {
     const known = this.#waits.get(node)
     if (known?.from === from) {
@@ -112,7 +118,8 @@ export class PodHistory {
 
   /** Notes that the runner is about to end the node's container. */
   expectEnd(node: string, now: number) {
-    this.#leaving.set(node, nodeContainer(this.#pods.get(node)!)?.containerID)
+    const pod = required(this.#pods.get(node), 'the pod of node', node)
+    this.#leaving.set(node, nodeContainer(pod)?.containerID)
     const interruption = this.#begin(node, { takes: 'process', isRequested: true }, reasonAt(now, 'Signalled'))
     return { interruption, takeBack: this.#takingBack(node, interruption) }
   }
@@ -129,28 +136,32 @@ export class PodHistory {
     }
   }
 
-  /** Takes the node's pod as it is now; undefined when it has none. */
+  /** Records the present state of the node's pod. `pod` is undefined if the node has none. */
   see(node: string, pod: Pod | undefined, now: number): void {
     const before = this.#pods.get(node)
-    const isSame = before !== undefined && pod?.metadata.uid === before.metadata.uid
-    if (before && (!isSame || isGone(pod!))) {
+    const isSame = before !== undefined && pod !== undefined && pod.metadata.uid === before.metadata.uid
+    if (before && (!isSame || isGone(pod))) {
       this.#pods.delete(node)
       this.#unreachable.delete(node)
       const isExpected = this.#leaving.get(node) === before.metadata.uid
-      if (!isExpected) this.#begin(node, this.#lossOf(node, before), whyGone(isSame ? pod! : before, now))
+      if (!isExpected) this.#begin(node, this.#lossOf(node, before), whyGone(isSame ? pod : before, now))
     }
     if (!pod || isGone(pod)) return
     this.#pods.set(node, pod)
     if (isSame) this.#compare(node, before, pod, now)
     const wait = waitOf(pod, now)
     const isNew = wait && JSON.stringify(wait) !== JSON.stringify(isSame && waitOf(before, now))
-    if (isNew && this.#open.has(node)) this.#add(this.#open.get(node)!, wait)
+    const open = this.#open.get(node)
+    if (isNew && open) this.#add(open, wait)
     // The first start of a node that joins later interrupts nothing.
     else if (isNew && (endsOf(pod).length > 0 || nodeContainer(pod)?.state?.running)) this.#begin(node, {}, wait)
     this.#settle(node, now)
   }
 
-  /** Takes the result of a request to the supervisor in this pod, which was sent at `at`. No fault keeps a supervisor from answering. */
+  /**
+   * Records the result of a request to the node supervisor in this pod, which was sent at `at`. No fault keeps a node
+   * supervisor from answering, so a `problem` is an interruption.
+   */
   reached(node: string, uid: string, { at, problem }: { readonly at: number; readonly problem?: string }): void {
     if (this.#pods.get(node)?.metadata.uid !== uid) return
     if (problem === undefined) {
@@ -161,7 +172,7 @@ export class PodHistory {
     }
   }
 
-  /** Takes an event that says why the kubelet ends the node's container. It may come before or after that end. */
+  /** Records an event that says why the kubelet ends the node's container. It may come before or after that end. */
   explain(node: string, reason: string, message: string, now: number): void {
     const last = this.lastOf(node)
     const explanation = reasonAt(now, reason, message)
@@ -200,19 +211,22 @@ export class PodHistory {
       this.#stopped(node, end, now, stoppedAt)
       return
     }
-    // The program of an image without a supervisor has ended, or a supervisor has given its node up.
+    // The program of an image without a node supervisor has ended, or the node supervisor has given up on its node.
     this.#close(node, now)
     const client = clientReportSchema.safeParse(last?.fields).data
     if (client && this.exitsOf(node).length > 0) return
     const exits = readExits({ at: now, code: end.exitCode, signal: null, client }, lines)
-    // The pod has another clock.
+    // The exits get the runner's time, because the pod's machine has another clock.
     this.addExits(
       node,
       exits.map(exit => ({ ...exit, at: now })),
     )
   }
 
-  /** `stoppedAt`: when its supervisor got SIGTERM. */
+  /**
+   * Records a container that was stopped from outside or ran out of memory. `stoppedAt` is when its node supervisor got
+   * SIGTERM.
+   */
   #stopped(node: string, end: ContainerEnd, now: number, stoppedAt?: number): void {
     const at = Math.min(now, stoppedAt ?? (Date.parse(end.finishedAt ?? '') || now))
     const message = stoppedAt ? 'a container got SIGTERM' : `a container ended with exit code ${end.exitCode}`
@@ -242,7 +256,7 @@ export class PodHistory {
   }
 
   #keep(begun: Interruption): Interruption {
-    // Those that the experiment has requested leave room for the others, which take away a pass.
+    // Requested interruptions may fill only half of the list. That leaves room for the others, which prevent a pass.
     if (this.#interruptions.length < MAX_NODE_ERRORS / (begun.isRequested ? 2 : 1)) this.#interruptions.push(begun)
     return begun
   }
@@ -273,6 +287,7 @@ export class PodHistory {
   }
 }
 
+/** Returns one reason of an interruption, with its texts cut to a bounded length. */
 export const reasonAt = (at: number, reason: string, message?: string): Reason => ({
   at,
   reason: truncated(reason, MAX_MESSAGE_CHARS),
@@ -292,7 +307,9 @@ const isGone = (pod: Pod): boolean => isTerminating(pod) || ['Succeeded', 'Faile
 const imageOf = ({ spec }: Pod): string | undefined =>
   spec?.containers.find(({ name }) => name === NODE_CONTAINER)?.image
 
-/** An eviction, a preemption and the loss of a machine leave their reason in a condition. */
+/**
+ * Returns why the pod is gone. An eviction, a preemption and the loss of a machine leave their reason in a condition.
+ */
 function whyGone(pod: Pod, now: number): Reason {
   const disruption = conditionOf(pod, 'DisruptionTarget')
   const { reason, message } = disruption?.status === 'True' ? disruption : (pod.status ?? {})
@@ -308,13 +325,16 @@ function waitOf(pod: Pod, now: number): Reason | undefined {
     return reasonAt(now, 'NodeNotReady', `its machine ${pod.spec?.nodeName} is not ready`)
   const awaited = nodeContainer(pod)?.state?.running ? containersOf(pod).filter(isOfProcess) : containersOf(pod)
   const waiting = awaited.find(({ state }) => state?.waiting?.reason)?.state?.waiting
-  return waiting && reasonAt(now, waiting.reason!, waiting.message)
+  return waiting?.reason ? reasonAt(now, waiting.reason, waiting.message) : undefined
 }
 
-/** A webhook may have added other containers, on which the node does not depend. */
+/**
+ * Returns whether the container runs a process of the node. A webhook may have added others, on which the node does not
+ * depend.
+ */
 const isOfProcess = ({ name }: ContainerStatus): boolean => name.startsWith(processContainer(''))
 
-/** Returns the newest first. */
+/** Returns the known ends of a container, the newest first. */
 const endsIn = (container: ContainerStatus | undefined) =>
   [container?.state?.terminated, container?.lastState?.terminated].filter(end => end !== undefined)
 

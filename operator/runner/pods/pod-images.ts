@@ -10,10 +10,13 @@ export class PodImages {
     return mergeRanImages([...this.#seen.values()])
   }
 
-  /** Takes a state of the pod of a node, a service or a command. Its spec may already name the next image, so only the status counts. */
+  /**
+   * Records the images in the pod of a node, a service or a command. Only the status counts, because the spec may
+   * already name the next image.
+   */
   note(user: string, pod: Pod): void {
     for (const { image, imageID } of containersOf(pod)) {
-      // A container that was never created has none.
+      // A container that was never created has no image id.
       if (!imageID) continue
       const digest = imageID.replace(/^.*[@/]/, '')
       this.#seen.set(`${user} ${image} ${digest}`, { image: image.replace(/@.*/, ''), digest, users: [user] })

@@ -1,5 +1,6 @@
-// Keeps link rows up to date with the pods. Rows contain the addresses of nodes. When a pod is replaced and has another
-// address, every row with that node is put again, and the new pod gets its own rows. The runner does not notice.
+// Keeps link rules up to date with the pods. A rule contains the addresses of nodes. When a pod is replaced and gets
+// another address, every rule that names its node is sent again, and the new pod gets its own rules. The rest of the
+// runner does not notice.
 
 import pLimit from 'p-limit'
 import type { LinkRow } from '../../../api/control/link.ts'
@@ -9,7 +10,7 @@ import type { NodeCallOptions } from '../../../chaos/target/node-client.ts'
 import { pause } from '../../../foundation/async/pause.ts'
 import { type ServiceRoute, withMissedServices, withServices } from '../selected/service-links.ts'
 
-/** Retry interval, because a pod may not listen yet when it gets its address. */
+/** A rule is sent again at this interval, because a pod may not listen yet when it gets its address. */
 const AGAIN_MS = 200
 const PUT_TIMEOUT_MS = 1_000
 
@@ -19,16 +20,19 @@ export interface NodeHosts {
   onChange(listener: (node: string) => void): void
   /** The Services through which pods may dial each other. */
   readonly routes?: readonly ServiceRoute[] | undefined
-  /** Present where kernels apply the rows. */
+  /** The common start time of a fault's rules. It is present only if kernels apply them. */
   readonly start?: CommonStart | undefined
 }
 
 /**
- * Returns the function that makes the links of a node from the store that applies its rows, which is a net agent or the node
- * itself. They follow the pods until the signal aborts.
+ * Returns a function that wraps the store of a node's link rules, which is a net agent or the node itself. The wrapped
+ * store follows the addresses of the pods until the signal aborts.
  */
 export function podLinks(network: NodeHosts, signal: AbortSignal) {
-  /** The same classes stay the same object until an address changes, by which a store recognises a renewal. */
+  /**
+   * Caches the classes with their addresses until an address changes. A store recognises a renewal by getting the same
+   * object.
+   */
   let known = new WeakMap<LinkRow['classes'], LinkRow['classes']>()
   network.onChange(() => {
     known = new WeakMap()
@@ -43,17 +47,17 @@ export function podLinks(network: NodeHosts, signal: AbortSignal) {
   }
 
   return (node: string, store: NodeStore<LinkRow>): NodeStore<LinkRow> => {
-    /** The rows in force, by id. */
+    /** The link rules in force, by id. */
     const rows = new Map<string, LinkRow>()
-    /** Requests are sent one after the other, so that no row arrives after its removal. */
+    /** Requests are sent one after the other, so that no rule arrives after its removal. */
     const inTurn = pLimit(1)
-    /** Counts the changes of addresses in the rows, so that an outdated attempt stops. */
+    /** Counts the changes of addresses in the rules, so that an outdated attempt stops. */
     let changes = 0
 
     const send = (row: LinkRow, options: NodeCallOptions) =>
       store.put({ ...row, classes: known.getOrInsertComputed(row.classes, withAddresses) }, options)
 
-    /** Sends the row again, unless it or its lease has ended in the meantime. */
+    /** Sends the rule again, unless it or its lease has ended in the meantime. */
     async function resend(id: string): Promise<void> {
       const row = rows.get(id)
       if (row && row.endsAt > Date.now()) await send(row, { signal, timeoutMs: PUT_TIMEOUT_MS })

@@ -1,5 +1,6 @@
-// Kills, pauses and restarts nodes in pods: by a request to the pod's supervisor, by deleting the pod, or by changing its image.
-// An action that needs a new container is done only when Kubernetes has started it, so that time is part of no fault and no heal.
+// Kills, pauses and restarts nodes in pods: by a request to the node supervisor, by deleting the pod, or by changing
+// its image. An action that needs a new container is complete only when Kubernetes has started that container. So the
+// wait counts neither as part of the fault nor as part of the heal.
 
 import { type ActionOptions, noProcess, type OtherBuild, type ProcessAct } from '../../../api/control/node-action.ts'
 import type { ReleaseName } from '../../../api/testnet/releases.ts'
@@ -11,11 +12,11 @@ import type { PodControl } from './pod-control.ts'
 import type { PodHistory } from './pod-history.ts'
 
 const AGAIN_MS = 100
-/** The longest wait for a container: the longest back-off of a kubelet, or the pull of a large image. */
+/** The wait for a container may take as long as a kubelet's longest backoff, or the pull of a large image. */
 export const CONTAINER_STARTS_WITHIN_MS = 330_000
-/** A supervisor answers within this time after its container has started. An image may have none. */
+/** A node supervisor answers within this time after its container has started, if the image has one. */
 const ANSWERS_WITHIN_MS = 10_000
-/** A wiped node stays down for so long, until its pod is deleted. */
+/** A wiped node is held down for this long, so that it does not start before its pod is deleted. */
 const HOLD_MS = 5_000
 /** With these reasons, no container starts unless somebody changes something. */
 const HOPELESS = ['ImagePullBackOff', 'InvalidImageName', 'ErrImageNeverPull', 'CreateContainerConfigError']
@@ -36,7 +37,7 @@ export interface PodNodeOptions {
   readonly imageIn: (node: string, release: ReleaseName) => string | undefined
   /** The absolute end of the run, milliseconds since the epoch. */
   readonly endsBy: number
-  /** When it aborts, nothing waits for Kubernetes any more. */
+  /** Once this signal aborts, no action waits for Kubernetes any more. */
   readonly stop: AbortSignal
   /** Ends all requests. */
   readonly signal: AbortSignal
@@ -47,7 +48,7 @@ export function podNode(
   node: string,
   { supervisors, history, deletePod, imageChange, commandWith, imageIn, endsBy, stop, signal }: PodNodeOptions,
 ): PodNode {
-  /** Waits for a container that the experiment has requested, and for its supervisor. */
+  /** Waits for a container that the experiment has requested, and for its node supervisor. */
   async function untilStarted(): Promise<void> {
     for (const deadline = Date.now() + CONTAINER_STARTS_WITHIN_MS; Date.now() < deadline; await pause(AGAIN_MS, stop)) {
       const last = history.lastOf(node)
@@ -56,7 +57,10 @@ export function podNode(
     }
   }
 
-  /** Retries, because the container may be new. A kill and a pause also end by themselves. */
+  /**
+   * Ends a fault. It retries, because the container may be new. It may give up, because a kill and a pause also end by
+   * themselves.
+   */
   async function undo(action: 'revive' | 'resume' | 'restore'): Promise<ProcessAct> {
     await untilStarted()
     for (const deadline = Date.now() + ANSWERS_WITHIN_MS; ; await pause(AGAIN_MS, signal))
@@ -91,24 +95,27 @@ export function podNode(
     return swapped ?? (terms ? await supervisors.act(node, 'restart', signal, terms) : noProcess)
   }
 
-  /** Waits for nothing first, because the own image must come back even if the other one never starts. */
+  /** Restores the node's own build. It does not wait for a container first, because the other image may never start. */
   async function restore(): Promise<ProcessAct> {
     const swapped = await swap(null)
     const restored = await undo('restore')
     return swapped ?? restored
   }
 
-  /** Gives the pod this image, or its own with null. Returns undefined if it has that. `terms` name other arguments. */
+  /**
+   * Gives the pod this image, or its own with null. Returns undefined if it already has that image. `terms` has the
+   * other arguments for the client, if any.
+   */
   async function swap(image: string | null, terms?: ActionOptions): Promise<ProcessAct | undefined> {
     const change = imageChange(node, image)
     if (!change) return undefined
     const old = await supervisors.read(node, signal)
-    // The supervisor shuts the node down, so that its end is recorded as in any restart.
+    // The node supervisor shuts the node down first, so that its exit is recorded as in any restart.
     const halts = terms !== undefined || (old !== undefined && old.state !== 'killed')
     const until = Date.now() + CONTAINER_STARTS_WITHIN_MS
     const { pid } = halts ? await supervisors.act(node, 'halt', signal, { until, inNextContainer: terms }) : noProcess
     if (halts) await supervisors.read(node, signal)
-    // The own image must not start with the arguments of the other.
+    // The node's own image must not start with the arguments of the other build.
     if (old && image === null) await supervisors.act(node, 'restore', signal)
     const since = Date.now()
     await change().catch(async error => {
@@ -137,7 +144,7 @@ export function podNode(
     async act(action, { how, build, ...options } = {}) {
       if (action === 'revive' || action === 'resume') return await undo(action)
       if (action === 'restore') return await restore()
-      // In a pod, another build lasts until `endsBy` from the start.
+      // There is nothing to extend, because in a pod another build lasts until `endsBy` from the start.
       if (action === 'extend-build') return noProcess
       if (how === 'pod') return await replacePod(options.wipe)
       if (build) return await replace(build)

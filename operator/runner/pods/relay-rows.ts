@@ -1,4 +1,5 @@
-// The link rows of a testnet's connections to other testnets. Each pod that uses one has relays of its own.
+// Applies link rules to a testnet's connections to other testnets. Each pod that uses another testnet has relays of its
+// own.
 
 import { faultStatusSchema } from '../../../api/observing/read-node.ts'
 import { RELAY_ROWS_ROUTE } from '../../../api/testnet/several-testnets.ts'
@@ -6,7 +7,10 @@ import { callNode, type NodeCallOptions, type NodeEndpoint } from '../../../chao
 import type { ChaosTarget } from '../../../chaos/target/target.ts'
 import { tryParseJson } from '../../../foundation/json/json.ts'
 
-/** `holders` returns those that have a pod now. One whose pod comes later gets a row with its next renewal. */
+/**
+ * Returns the store for these rules. `holders` returns the nodes and services with relays that have a pod now. A pod
+ * that comes later gets a rule with its next renewal.
+ */
 export function podRelayRows(
   holders: () => readonly NodeEndpoint[],
   notAfter: number,

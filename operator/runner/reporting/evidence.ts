@@ -1,4 +1,5 @@
-// How a runner hands its evidence over, and what its status then says. sdk/jobs/runner/ writes the folder of the run.
+// The interfaces through which a runner hands over its evidence (the record, the report and the logs), and what its
+// status then says. sdk/jobs/runner/ implements them, and writes the folder of the run.
 
 import { MAX_CONDITION_MESSAGE_CHARS } from '../../../api/cluster/conditions.ts'
 import type { ThreadDump } from '../../../api/observing/thread-dump.ts'
@@ -18,7 +19,7 @@ interface RunToKeep {
 }
 
 export interface EvidenceReceipt {
-  /** The id of the result; absent unless the store has its record. */
+  /** The id of the result. It is absent unless the store of results has the record. */
   readonly record?: string
   /** What was not kept, or will not last. */
   readonly problems: readonly string[]
@@ -27,7 +28,10 @@ export interface EvidenceReceipt {
 export interface JobEvidence {
   /** Begins the evidence of a run. */
   open(run: RunToKeep): OpenRun
-  /** Sends the final status in `over` to the store of results, with the folder of the run if there is one. Never rejects. */
+  /**
+   * Sends the final status of the experiment `over` to the store of results, with the run's folder if there is one. It
+   * never rejects.
+   */
   store(over: StoredExperiment, signal: AbortSignal): Promise<EvidenceReceipt>
 }
 
@@ -36,7 +40,9 @@ export interface OpenRun {
   openJournal(copy: (line: string) => void, secrets?: readonly string[]): JournalSink
   /** Judges the run and completes its folder. Rejects when the judge throws. */
   conclude(end: RecordedEnd, over: StoredExperiment, signal: AbortSignal): Promise<Verdict>
-  /** Runs a soak test in place of both, and completes its folder. @throws what its first round throws */
+  /**
+   * Runs a soak test instead of the two methods above, and completes its folder. @throws What its first round throws.
+   */
   soak(runner: SoakRunner, stored: StoredExperiment, signal: AbortSignal): Promise<Verdict>
 }
 
@@ -68,7 +74,7 @@ export interface RecordedEnd {
 export function statusWithReceipt(status: RunnerStatus, { record, problems }: EvidenceReceipt): RunnerStatus {
   const evidence = problems.join('; ').slice(0, MAX_CONDITION_MESSAGE_CHARS / 2)
   if (record !== undefined) return { ...status, record, ...(evidence && { evidence }) }
-  // Helm and Argo CD print only the message.
+  // The loss goes into the message too, because Helm and Argo CD print only that.
   const lost = `; the evidence was not kept: ${evidence}`
   return { ...status, evidence, message: status.message?.slice(0, MAX_CONDITION_MESSAGE_CHARS - lost.length) + lost }
 }

@@ -11,7 +11,7 @@ const MAX_NAMED_NODES = 4
 export class FaultEvents {
   readonly #reported = new Set<string>()
 
-  /** `earlier` is what a lost runner has left in the status, and has therefore reported. */
+  /** `earlier` has the faults that a lost runner has left in the status. Their events are not reported again. */
   constructor(earlier: ExperimentStatus['faults'] = []) {
     for (const { name, state, injected, repetition } of earlier) {
       if (injected > 0) this.#isNew(name, 'FaultBegan')

@@ -1,5 +1,6 @@
-// The ConfigMaps into which a runner copies its journal as the run goes, so that the run can be judged when the runner is lost. They
-// are owned by the experiment. They are not in the store of results, because a verdict must not depend on that.
+// A runner copies its journal into ConfigMaps as the run goes, so that the run can be judged if the runner is lost. The
+// experiment owns these ConfigMaps. The copy is not in the store of results, because a verdict must not depend on that
+// store.
 
 import { hash } from 'node:crypto'
 import { gunzipSync, gzipSync } from 'node:zlib'
@@ -20,25 +21,30 @@ import { withRetry } from '../with-retry.ts'
 const JOURNAL_KEY = 'journal.jsonl.gz'
 const INDEX_KEY = 'index.json'
 const FLUSH_EVERY_MS = 2_000
-/** A runner that cannot write for so long may have been replaced. It is longer than a restart of the API server takes. */
+/** A runner that cannot write for this long may have been replaced. A restart of the API server takes less time. */
 const FLUSH_WITHIN_MS = 30_000
-/** A runner may report its progress for so long after a write, so a successor waits as long with the final status. */
+/**
+ * A runner may report its progress for this long after a write, so a successor waits as long before the final status.
+ */
 export const HELD_MS = 6_000
-/** The newest bytes are in the first ConfigMap, which every flush writes again. When they are more, they move into pieces. */
+/**
+ * The newest bytes, the *tail*, are in the main ConfigMap, which every flush writes again. A longer tail moves into
+ * further ConfigMaps, the *pieces*.
+ */
 const MAX_TAIL_BYTES = 128 * 1_024
-/** A ConfigMap takes 1 MiB. */
+/** A piece has this many bytes, because a ConfigMap holds 1 MiB. */
 const PIECE_BYTES = 1_000_000
-/** What one run may take of etcd. The copy of a longer journal stops here. */
+/** One run may take this much of etcd. The copy of a longer journal stops here. */
 const MAX_STORED_BYTES = 32 * 1_024 ** 2
 
 const indexSchema = z.object({
   /** The names of the ConfigMaps with the older bytes, in order. */
   pieces: z.array(z.string()).default([]),
-  /** How many runners have found the run begun. */
+  /** How many runners have taken the run over. */
   successors: z.int().default(0),
-  /** The run went on after the last line that is stored. */
+  /** Whether the run went on after the last stored line. */
   isTruncated: z.boolean().default(false),
-  /** The final status is written, and the store of results has the journal. */
+  /** Whether the final status is written and the store of results has the journal. */
   isOver: z.boolean().default(false),
 })
 export type EarlierJournal = z.infer<typeof indexSchema> & { readonly journal: string }
@@ -52,7 +58,7 @@ export async function readStoredJournal(api: Api, owner: StoredExperiment, signa
   return packed.length === 0 ? '' : gunzipSync(packed, { maxOutputLength: MAX_RUN_BYTES }).toString()
 }
 
-/** Returns the same as it is stored: compressed with gzip. @throws ApiError, ConnectionError, RangeError */
+/** Returns the journal as it is stored, compressed with gzip. @throws ApiError, ConnectionError, RangeError */
 export async function readPackedJournal(
   api: Api,
   { metadata }: StoredExperiment,
@@ -63,14 +69,18 @@ export async function readPackedJournal(
   const older: Buffer[] = []
   let bytes = 0
   for (const name of indexIn(data).pieces) {
-    older.push(bytesIn((await read(name)).binaryData))
-    bytes += Math.max(MAX_TAIL_BYTES, older.at(-1)!.length)
+    const piece = bytesIn((await read(name)).binaryData)
+    older.push(piece)
+    bytes += Math.max(MAX_TAIL_BYTES, piece.length)
     if (bytes > 2 * MAX_STORED_BYTES) throw new RangeError('the journal has more pieces than a runner stores')
   }
   return Buffer.concat([...older, bytesIn(data)])
 }
 
-/** Its methods throw SupersededError when another runner has taken over, or else the last error of the API server. */
+/**
+ * Stores the journal of one run. Its methods throw SupersededError if another runner has taken over, and otherwise the
+ * last error of the API server.
+ */
 export class JournalStorage {
   readonly #api: Api
   readonly #writer: Writer
@@ -80,12 +90,12 @@ export class JournalStorage {
   readonly #inTurn = pLimit(1)
   #index = indexIn(undefined)
   #lines: string[] = []
-  /** Each flush adds a gzip member. */
+  /** The newest bytes of the journal. Each flush appends one gzip member. */
   #tail: Buffer = Buffer.alloc(0)
   #storedBytes = 0
   #writtenAt = Number.NEGATIVE_INFINITY
 
-  /** `holder`: the unique name of this runner. */
+  /** `holder` is the unique name of this runner. */
   constructor(api: Api, writer: Writer, owner: StoredExperiment, holder: string) {
     this.#api = api
     this.#writer = writer
@@ -103,7 +113,7 @@ export class JournalStorage {
     })
   }
 
-  /** Whether no other runner can have written a final status yet. */
+  /** Whether this runner has written so recently that no successor can have written a final status yet. */
   get isHeld(): boolean {
     return performance.now() - this.#writtenAt < HELD_MS
   }

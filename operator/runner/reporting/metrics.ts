@@ -1,5 +1,5 @@
-// The runner's /metrics (api/metrics/runner.ts). They are fed from the run's progress reports and by wrapping the stores of
-// its rows, so that the run itself does not depend on them.
+// The runner's /metrics (api/metrics/runner.ts). They are fed from the run's progress reports and by wrapping its
+// stores of link rules and machine faults, so that the run itself does not depend on them.
 
 import { runnerMetrics } from '../../../api/metrics/runner.ts'
 import type { CountedFault } from '../../../chaos/progress/progress.ts'
@@ -18,14 +18,14 @@ export class RunnerMeters {
   readonly #puts = new Map<string, Map<string, number>>()
   readonly #now: () => number
 
-  /** `now`: monotonic milliseconds. */
+  /** `now` returns monotonic milliseconds. */
   constructor(labels: RunLabels, now: () => number = () => performance.now()) {
     this.#registered = registerMetrics(runnerMetrics, { labels: { ...labels }, ofProcess: true })
     this.#labels = labels
     this.#now = now
   }
 
-  /** Set when the name is known. */
+  /** Adds the label `testnet`, whose value is known only after the experiment has been read. */
   set testnet(testnet: string) {
     this.#registered.registry.setDefaultLabels({ ...this.#labels, testnet })
   }
@@ -34,7 +34,7 @@ export class RunnerMeters {
     return this.#registered.scrape()
   }
 
-  /** `kinds`: kinds of faults by the fault's name. */
+  /** Sets the gauges of the faults. `kinds` maps the name of each fault to its kind. */
   show(faults: readonly CountedFault[], kinds: ReadonlyMap<string, string>): void {
     const active = this.#registered.get('trellis_runner_faults_active')
     const targets = this.#registered.get('trellis_runner_targets')
@@ -46,7 +46,10 @@ export class RunnerMeters {
     }
   }
 
-  /** The same store, with metrics. `faults`: names of faults by the ids of their rows or machine faults. */
+  /**
+   * Returns a store that does the same as `holder`, and feeds the metrics. `faults` maps the id of each link rule or
+   * machine fault to the name of its fault.
+   */
   metered<Item extends { readonly id: string; readonly endsAt: number }, Status>(
     holder: FaultStore<Item, Status>,
     faults: ReadonlyMap<string, string>,

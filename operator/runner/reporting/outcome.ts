@@ -10,8 +10,8 @@ import { ProgressFold } from '../../../chaos/progress/fold.ts'
 import type { CountedFault, JournalProgress } from '../../../chaos/progress/progress.ts'
 import { experimentPhaseOf } from '../../../chaos/progress/run-phase.ts'
 import { attackFiguresOf } from '../../../chaos/report/attack-figures.ts'
-import { figureOf } from '../../../chaos/report/outcome.ts'
 import { verdictSummaryLines } from '../../../chaos/report/formats/status-lines.ts'
+import { figureOf } from '../../../chaos/report/outcome.ts'
 import { secondsText } from '../../../foundation/text/format.ts'
 
 /** The runner's fields of the status (api/cluster/status.ts). */
@@ -74,7 +74,7 @@ export function progressAtEnd(record: RunRecord): JournalProgress {
   return fold.read()
 }
 
-/** Returns the status of a run that has been judged, and waits for the store of results at most until that time. */
+/** Returns the status of a judged run that is waiting for the store of results, at most until the time `until`. */
 export const statusWhileStoring = (progress: JournalProgress, { phase }: RunnerStatus, until: number): RunnerStatus =>
   statusWhile({
     ...progress,
@@ -83,13 +83,13 @@ export const statusWhileStoring = (progress: JournalProgress, { phase }: RunnerS
     until,
   })
 
-/** The final status. `notes` are added to the message. `aborted`: the run was ended by request. */
+/** Returns the final status. `notes` are added to the message, and `aborted` says that the run was ended by request. */
 export function statusAfter(
   { record, verdict }: { readonly record: RunRecord; readonly verdict: Verdict },
   ended: {
     readonly at: number
     readonly aborted: boolean
-    /** Its testnet was deleted. */
+    /** Whether the testnet was deleted. */
     readonly testnetGone: boolean
     readonly notes: readonly string[]
     readonly traffic?: JournalProgress['traffic']
@@ -116,7 +116,7 @@ export function statusAfter(
   }
 }
 
-/** The status of a run that could not begin. */
+/** Returns the status of a run that could not begin. */
 export const statusRefused = (reason: string, message: string, at: number): RunnerStatus => ({
   phase: 'Inconclusive',
   reason,

@@ -8,7 +8,7 @@ import { countRounds } from '../../../chaos/soak/state.ts'
 import { checkStoredExperiment, type StoredExperiment } from '../../chaos/stored-experiment.ts'
 import { endPhase, type RunnerStatus, statusRefused, statusWhile } from './outcome.ts'
 
-/** Returns the status during a round. From the second on it has the verdict on those before. */
+/** Returns the status during a round. From the second round on, it includes the verdict on the earlier rounds. */
 export function statusWhileSoaking(progress: JournalProgress, soFar: Verdict): RunnerStatus {
   const status = statusWhile(progress)
   if (!soFar.soak || countRounds(soFar.soak) === 0) return status
@@ -20,7 +20,7 @@ export function statusWhileSoaking(progress: JournalProgress, soFar: Verdict): R
   }
 }
 
-/** Returns the final status. `aborted`: the soak was ended by request. */
+/** Returns the final status. `aborted` says that the soak test was ended by request. */
 export function statusAfterSoak(
   verdict: Verdict,
   ended: {
@@ -43,11 +43,17 @@ export function statusAfterSoak(
   }
 }
 
-/** Whether an earlier runner has begun this soak. What it knew of its rounds is lost, so no other can go on. */
+/**
+ * Returns whether an earlier runner has begun this soak test. Its knowledge of the rounds is lost, so no other runner
+ * can continue.
+ */
 export const isBegunSoak = (stored: StoredExperiment): boolean =>
   checkStoredExperiment(stored).valid?.spec.soak !== undefined && stored.status?.startedAt !== undefined
 
-/** Returns the final status of a soak whose runner was lost. `ofRound` is that for the journal of its last round, of which only a failure counts. */
+/**
+ * Returns the final status of a soak test whose runner was lost. `ofRound` is the status for the journal of the last
+ * round, which counts only if it is a failure.
+ */
 export function statusOfLostSoak(
   { status = {} }: StoredExperiment,
   ofRound: RunnerStatus | undefined,

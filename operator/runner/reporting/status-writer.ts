@@ -7,7 +7,7 @@ import type { Writer } from '../../runtime/writer.ts'
 import { withRetry } from '../with-retry.ts'
 import type { RunnerStatus } from './outcome.ts'
 
-/** Least time between two writes, so that many short faults do not cause many writes. */
+/** Writes are at least this far apart, so that many short faults do not cause many writes. */
 const MIN_INTERVAL_MS = 500
 const LAST_WITHIN_MS = 30_000
 
@@ -17,7 +17,7 @@ export class StatusWriter {
   readonly #signal: AbortSignal
   readonly #onProblem: (error: unknown) => void
   #wanted: RunnerStatus | undefined
-  #said = ''
+  #lastWritten = ''
   #writing: Promise<void> | undefined
   #over = false
 
@@ -48,12 +48,12 @@ export class StatusWriter {
   }
 
   async #run(): Promise<void> {
-    while (!this.#over && this.#wanted && JSON.stringify(this.#wanted) !== this.#said) {
+    while (!this.#over && this.#wanted && JSON.stringify(this.#wanted) !== this.#lastWritten) {
       const status = this.#wanted
       const text = JSON.stringify(status)
       try {
         await this.#write(status)
-        this.#said = text
+        this.#lastWritten = text
       } catch (error) {
         this.#onProblem(error)
         return

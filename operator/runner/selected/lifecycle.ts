@@ -1,5 +1,6 @@
-// Kills, pauses and restarts the nodes in pods that others have made, through the net agents (ADR 28). A kubelet restarts a
-// container when it likes. So a killed node is frozen for the duration of its fault, and gets SIGKILL at the end.
+// Kills, pauses and restarts the nodes in selected pods, through the net agents (ADR 28). Trellis cannot control when a
+// kubelet restarts a container. So a killed node is frozen for the duration of its fault, and gets SIGKILL only at the
+// end.
 
 import type { ProcessAct } from '../../../api/control/node-action.ts'
 import { UNKNOWN_PID } from '../../../api/observing/observation.ts'
@@ -37,13 +38,19 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
   }
 
   function runningId(): string | undefined {
-    const { state, containerID } = (pods.of(node) && nodeContainer(pods.podOf(node)!)) ?? {}
+    const pod = pods.of(node) && pods.podOf(node)
+    const { state, containerID } = (pod && nodeContainer(pod)) ?? {}
     return state?.running && containerID
   }
 
-  /** Waits for a container that the experiment has requested, so that a back-off is part of no heal. */
+  /**
+   * Waits for a container that the experiment has requested, so that the kubelet's backoff does not count as healing.
+   */
   const untilStarted = (): Promise<void> =>
-    until(() => !history.lastOf(node)?.isRequested || history.lastOf(node)!.to !== null, CONTAINER_STARTS_WITHIN_MS)
+    until(() => {
+      const last = history.lastOf(node)
+      return !last?.isRequested || last.to !== null
+    }, CONTAINER_STARTS_WITHIN_MS)
 
   async function send(id: string, signal: ContainerOrder['signal']) {
     const report = await clientOf(node).signal({ id, signal, leaseMs: LEASE_MS }, options)
@@ -77,7 +84,7 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
     return held
   }
 
-  /** Also continues what a lost runner has frozen. */
+  /** Continues the node's container, also if a lost runner has frozen it. */
   async function thaw(): Promise<void> {
     const held = forget()
     if (!pods.of(node)) return
@@ -91,7 +98,8 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
 
   /** Ends the container, and waits for the next one. */
   async function end(id: string, first: AskedEnd['sent'][number]): Promise<ProcessAct> {
-    const pod = pods.podOf(node)!
+    const pod = pods.podOf(node)
+    if (!pod) throw new Error('the node has no pod')
     const { interruption, takeBack } = history.expectEnd(node, Date.now())
     const asked: AskedEnd = { id, at: interruption.from, sent: [first], interruption }
     if (first === 'SIGKILL') asked.remark = ', after it was frozen for the duration of the fault'
@@ -116,7 +124,8 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
       if (runningId() === id && !stop.aborted) {
         asked.sent = [first, 'SIGKILL']
         const { receivers: killed = receivers } = await send(id, 'SIGKILL')
-        // The client hangs only if it got the signal and still ran. A shell may have outlived it, or started another.
+        // The client hangs only if a process that got the signal still ran. Otherwise a shell has merely outlived it,
+        // or has started another process.
         if (!killed.some(pid => receivers.includes(pid))) {
           asked.sent = ['SIGKILL']
           asked.remark = `, because the first process of its container has no handler for ${first}`

@@ -7,14 +7,17 @@ import { reasonAt } from '../pods/pod-history.ts'
 const lastEndOf = (status: ContainerStatus | undefined) => status?.state?.terminated ?? status?.lastState?.terminated
 
 export class OtherContainers {
-  /** By the uid of a pod and the name of a container, why the kubelet is ending that container. */
+  /** Why the kubelet is ending a container, by the uid of the pod and the name of the container. */
   readonly killings = new Map<string, Interruption['reasons'][number]>()
-  /** By node and container. */
+  /** The interruptions that have not ended, by node and container. */
   readonly #open = new Map<string, Interruption>()
 
-  /** Takes a change of the node's live pod, and returns the interruptions that begin. Each lasts until its container runs. */
+  /**
+   * Records a change of the node's live pod, and returns the interruptions that begin. Each lasts until its container
+   * runs again. `own` names the node's own container, which is ignored.
+   */
   see(node: string, own: string | undefined, before: Pod | undefined, pod: Pod, now: number): Interruption[] {
-    const earlier = before?.metadata.uid === pod.metadata.uid ? containersOf(before!) : undefined
+    const earlier = before && before.metadata.uid === pod.metadata.uid ? containersOf(before) : undefined
     const isSetup = (name: string) => pod.spec?.initContainers?.some(it => it.name === name && !it.restartPolicy)
     return containersOf(pod).flatMap(status => {
       const { name, state } = status
@@ -29,8 +32,10 @@ export class OtherContainers {
         const killing = this.killings.get(`${pod.metadata.uid} ${name}`)
         this.killings.delete(`${pod.metadata.uid} ${name}`)
         const reasons = killing ? [killing, reason] : [reason]
-        begun.push({ node, from: reasons[0]!.at, to: null, takes: 'process', isRunning: true, reasons })
-        this.#open.set(key, begun[0]!)
+        const { at } = killing ?? reason
+        const interruption: Interruption = { node, from: at, to: null, takes: 'process', isRunning: true, reasons }
+        begun.push(interruption)
+        this.#open.set(key, interruption)
       }
       const open = this.#open.get(key)
       if (open && state?.running) {

@@ -1,4 +1,4 @@
-// What the spec and the status of a pod that others have made mean for a run. Pure.
+// Works out what the spec and the status of a selected pod mean for a run. Pure.
 
 import type { Lacks } from '../../../api/abilities.ts'
 import { memoryExit } from '../../../api/control/out-of-memory.ts'
@@ -7,7 +7,10 @@ import { NODE_CONTAINER } from '../../build/stateful-set.ts'
 import type { Pod, Service } from '../../runtime/resource.ts'
 import type { ContainerEnd } from '../pods/pod-history.ts'
 
-/** Returns the pod with only the container of its node, under the name that it has in our pods. The functions below take this. */
+/**
+ * Returns the pod with only the node's container, under the name that it has in Trellis' own pods. The functions below
+ * expect a pod in this form.
+ */
 export function asNodePod(pod: Pod, container: string | undefined): Pod {
   const only = <T extends { name: string }>(all: readonly T[] = []): T[] =>
     all.flatMap(each => (each.name === container ? { ...each, name: NODE_CONTAINER } : []))
@@ -18,7 +21,10 @@ export function asNodePod(pod: Pod, container: string | undefined): Pod {
   }
 }
 
-/** Returns whether the data outlasts the container or the pod. `writesTo`: the mounts in which the node had files open. */
+/**
+ * Returns whether the node's data outlasts the loss of its process or its pod. `writesTo` lists the mounts in which the
+ * node had files open for writing.
+ */
 export function dataAfter(takes: 'process' | 'pod', { spec }: Pod, writesTo: readonly string[] = []): 'kept' | 'lost' {
   const mounts = (spec?.containers[0]?.volumeMounts ?? []).flatMap(({ name, mountPath, readOnly }) => {
     const volume = spec?.volumes?.find(each => each.name === name)
@@ -34,7 +40,10 @@ export function dataAfter(takes: 'process' | 'pod', { spec }: Pod, writesTo: rea
   return candidates.some(({ lasts }) => lasts) ? 'kept' : 'lost'
 }
 
-/** Whether an end came from outside, also without an event that says so: a kubelet drops events when a pod has many. */
+/**
+ * Returns whether the container was ended from outside. It does not rely on events, because a kubelet drops them when a
+ * pod has many.
+ */
 export function isOutsideEnd({ exitCode, reason = 'Error' }: ContainerEnd, { spec }: Pod): boolean {
   const { livenessProbe, startupProbe } = spec?.containers[0] ?? {}
   const isSignalled = exitCode === 137 || exitCode === 143 || (exitCode === 0 && Boolean(livenessProbe ?? startupProbe))
@@ -47,7 +56,7 @@ export function memoryCrashOf({ reason }: ContainerEnd, { spec }: Pod, at: numbe
   return reason === 'OOMKilled' && !exit.isOfMachine ? exit : undefined
 }
 
-/** Returns the abilities after whose use Kubernetes would not bring the node back. */
+/** Returns the abilities that the pod lacks, because Kubernetes would not bring the node back after their use. */
 export function lacksOfPod({ metadata, spec }: Pod): Lacks {
   const isReplaced = metadata.ownerReferences?.some(
     ({ controller, kind }) => controller && kind !== 'Job' && kind !== 'Node',
@@ -66,14 +75,16 @@ export function lacksOfPod({ metadata, spec }: Pod): Lacks {
   }
 }
 
+/** Returns whether the Service selects the pod. */
 export function isBehind({ spec }: Service, { metadata }: Pod): boolean {
   const wanted = Object.entries(spec?.selector ?? {})
   return wanted.length > 0 && wanted.every(([label, value]) => metadata.labels?.[label] === value)
 }
 
 /**
- * Returns a Service that hides the pod from its peers while it is not ready. Peers do not dial the API. If a Service publishes
- * unready pods, they are taken to dial that one, unless the pod has a Service of its own. `all`: the pods of all nodes.
+ * Returns a Service that hides the pod from its peers while the pod is not ready. `all` has the pods of all nodes.
+ * Peers are assumed to dial the Services that lead only to this pod, or else the shared ones, but never a Service for
+ * the API. If one of these publishes unready pods, the pod is not hidden.
  */
 export function hidingService(services: readonly Service[], pod: Pod, apiPort: number, all: readonly Pod[]) {
   const apiName = pod.spec?.containers[0]?.ports?.find(({ containerPort }) => containerPort === apiPort)?.name

@@ -6,8 +6,16 @@ import { changeAt } from '../../../chaos/history/nodes/interruptions.ts'
 import { type Interruption, MAX_NODE_ERRORS } from '../../../chaos/journal/record.ts'
 import { pause } from '../../../foundation/async/pause.ts'
 import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
+import { required } from '../../../foundation/required.ts'
 import { nodeEndpoints } from '../../../testnet/network/endpoints.ts'
-import { followPods, isLivePod, isOptedIn, livePodsOf, nodeContainerName } from '../../attach/members.ts'
+import {
+  followPods,
+  isLivePod,
+  isOptedIn,
+  livePodsOf,
+  nodeContainerName,
+  podSelectionOf,
+} from '../../attach/members.ts'
 import { aimObserver, confirmSilenceAt } from '../../attach/observer-calls.ts'
 import type { Api } from '../../runtime/api.ts'
 import { Informer } from '../../runtime/informers/informer.ts'
@@ -29,7 +37,7 @@ const MAX_SERVICES = 2_000
 export interface SelectedPodsOptions {
   readonly api: Api
   readonly namespace: string
-  readonly given: Pick<RunInput, 'testnet' | 'expanded' | 'members'>
+  readonly input: Pick<RunInput, 'testnet' | 'expanded' | 'members'>
   readonly adminToken: string
   readonly onLeaving?: OnPodLeaving | undefined
 }
@@ -39,7 +47,7 @@ export interface AskedEnd {
   readonly id: string
   readonly at: number
   sent: NonNullable<ProcessExit['sent']>
-  /** Follows the reason in the record. */
+  /** This text is appended to the reason in the record. */
   remark?: string
   readonly interruption: Interruption
 }
@@ -48,7 +56,7 @@ export class SelectedPods implements NodePods {
   readonly images = new PodImages()
   readonly history = new PodHistory({ dataOfSelected: (node, pod) => dataAfter('pod', pod, this.writesTo.get(node)) })
   readonly observers: PodAddresses
-  /** The lifecycle keeps these three, by node. */
+  /** lifecycle.ts writes these three maps, whose keys are node names. */
   readonly writesTo = new Map<string, readonly string[]>()
   readonly asked = new Map<string, AskedEnd>()
   readonly frozen = new Map<string, { readonly id: string; readonly renewals: NodeJS.Timeout; isKill: boolean }>()
@@ -57,7 +65,7 @@ export class SelectedPods implements NodePods {
   readonly #pods = new Map<string, Pod>()
   readonly #listeners = new Set<(node: string) => void>()
   readonly #noted: Interruption[] = []
-  /** By node, why the kubelet is ending its container. */
+  /** Why the kubelet is ending the container of each node. */
   readonly #killings = new Map<string, Interruption['reasons'][number]>()
   readonly #unready = new Map<string, Interruption>()
   readonly #others = new OtherContainers()
@@ -66,10 +74,10 @@ export class SelectedPods implements NodePods {
   #explained: Promise<unknown> = Promise.resolve()
 
   constructor(options: SelectedPodsOptions) {
-    const { api, namespace, given } = options
+    const { api, namespace, input } = options
     this.#options = options
-    this.#members = given.members
-    this.observers = new PodAddresses(api, namespace, given.expanded)
+    this.#members = input.members
+    this.observers = new PodAddresses(api, namespace, input.expanded)
     this.#informer = new Informer<Pod>(api, resources.pods, {
       selection: { namespace },
       onChange: ({ object }) => void (this.#informer.hasSynced && this.#follow(object)),
@@ -103,7 +111,7 @@ export class SelectedPods implements NodePods {
     signal.addEventListener('abort', () => clearInterval(timer))
   }
 
-  /** @throws InvalidInputError unless the namespace has opted in */
+  /** Checks that the namespace still allows Trellis to act on its pods. @throws InvalidInputError if it does not. */
   async checkConsent(signal: AbortSignal): Promise<void> {
     const { api, namespace: name } = this.#options
     if (!isOptedIn(await api.get(resources.namespaces, { name }, signal)))
@@ -112,7 +120,7 @@ export class SelectedPods implements NodePods {
       )
   }
 
-  /** Returns the node's live pod, as `asNodePod` does. */
+  /** Returns the node's live pod, in the form that `asNodePod` gives. */
   podOf(node: string): Pod | undefined {
     const pod = this.#pods.get(node)
     return pod && asNodePod(pod, this.containerOf(node))
@@ -125,14 +133,24 @@ export class SelectedPods implements NodePods {
 
   urlOf(node: string): string {
     const host = inUrl(this.of(node)?.ip ?? `${node}.invalid`)
-    const { name: group, pods } = this.groupOf(node)
-    const ports = { host, http: 0, podUrl: `http://${host}:${pods!.port}` }
-    return nodeEndpoints(this.#options.given.testnet, { name: node, group }, ports).rpc!
+    const group = this.groupOf(node)
+    const ports = { host, http: 0, podUrl: `http://${host}:${podSelectionOf(group).port}` }
+    const { rpc } = nodeEndpoints(this.#options.input.testnet, { name: node, group: group.name }, ports)
+    return required(rpc, 'the URL of node', node)
   }
 
   groupOf(node: string) {
-    const { group } = this.#members.find(({ name }) => name === node)!
-    return this.#options.given.testnet.spec.groups.find(({ name }) => name === group)!
+    const { group } = required(
+      this.#members.find(({ name }) => name === node),
+      'node',
+      node,
+    )
+    const { groups } = this.#options.input.testnet.spec
+    return required(
+      groups.find(({ name }) => name === group),
+      'group',
+      group,
+    )
   }
 
   onChange(listener: (node: string) => void): void {
@@ -149,7 +167,10 @@ export class SelectedPods implements NodePods {
     })
   }
 
-  /** Those that `history` does not have. To a new observer, its node looks like a new process. */
+  /**
+   * The interruptions that `history` does not have. They include each loss of an observer, because a node looks like a
+   * new process to a new observer.
+   */
   get interruptions(): Interruption[] {
     const { interruptions, exits } = this.observers.history
     const gaps = [...interruptions, ...exits.map(({ node, at }) => ({ node, from: at, to: at }))]
@@ -160,12 +181,15 @@ export class SelectedPods implements NodePods {
     return [...unobserved, ...this.#noted]
   }
 
-  /** Resolves when all ends so far are in the history. */
+  /** Resolves when all ends of containers so far are in the history. */
   async settle(): Promise<void> {
     await this.#explained
   }
 
-  /** Lets the observer look for the effect of a fault. If there is none, its samples show that. Never rejects. */
+  /**
+   * Has the observer wait until the node is silent after a fault. If the fault had no effect, the samples show that, so
+   * this never rejects.
+   */
   async expectSilence(node: string, hasEnded: boolean): Promise<void> {
     const host = this.observers.of(node)?.ip
     const { adminToken } = this.#options
@@ -180,7 +204,7 @@ export class SelectedPods implements NodePods {
 
   /** Returns the name of the node's container. */
   containerOf(node: string, pod = this.#pods.get(node)): string | undefined {
-    return pod && nodeContainerName(this.groupOf(node).pods!, pod)
+    return pod && nodeContainerName(podSelectionOf(this.groupOf(node)), pod)
   }
 
   #note(interruption: Interruption): Interruption {
@@ -189,7 +213,7 @@ export class SelectedPods implements NodePods {
   }
 
   #follow(changed?: Pod): void {
-    const { groups } = this.#options.given.testnet.spec
+    const { groups } = this.#options.input.testnet.spec
     const all = this.#informer.store.list()
     const now = Date.now()
     this.#members = followPods(this.#members, groups, all)
@@ -203,8 +227,9 @@ export class SelectedPods implements NodePods {
       const view = (of: Pod): Pod => asNodePod(of, this.containerOf(node, of))
       const next = before && [pod, changed].find(each => each?.metadata.uid === before.metadata.uid)
       const isTaken = next && (isTerminating(next) || next.status?.reason || isDisrupted(next))
-      for (const end of next && !isTaken ? newEndsOf(view(before), view(next)) : [])
-        this.#explained = Promise.all([this.#explained, this.#explain(node, next!, end, now)])
+      if (next && !isTaken)
+        for (const end of newEndsOf(view(before), view(next)))
+          this.#explained = Promise.all([this.#explained, this.#explain(node, next, end, now)])
       if (before && next !== pod && next) this.history.see(node, view(next), now)
       this.history.see(node, pod && view(pod), now)
       if (pod) this.images.note(node, view(pod))
@@ -267,15 +292,16 @@ export class SelectedPods implements NodePods {
   }
 
   /**
-   * Notes when Services hide a running node because it is not ready. A single one can still dial the others, so only the delay of
-   * its probe counts. Several cannot reach each other for as long as it lasts.
+   * Records when Services hide a running node because it is not ready. A single hidden node can still dial the others,
+   * so only the delay of its probe counts. Several hidden nodes cannot reach each other, so the whole time counts.
    */
   #noteUnready(now: number): void {
     const hidden = this.#members.flatMap(({ name: node }) => {
       const pod = this.frozen.has(node) ? undefined : this.podOf(node)
       const isUnready = pod && nodeContainer(pod)?.state?.running && !isReady(pod)
       const service =
-        isUnready && hidingService(this.#services, pod, this.groupOf(node).pods!.port, [...this.#pods.values()])
+        isUnready &&
+        hidingService(this.#services, pod, podSelectionOf(this.groupOf(node)).port, [...this.#pods.values()])
       if (!service) this.#unready.delete(node)
       return service ? { node, service, probe: pod.spec?.containers[0]?.readinessProbe } : []
     })

@@ -9,7 +9,7 @@ export interface ServiceRoute {
   readonly name: string
   readonly host: string
   readonly nodes: readonly string[]
-  /** It leads to more than one pod. */
+  /** Whether the Service leads to more than one pod. */
   readonly isShared: boolean
 }
 
@@ -23,7 +23,7 @@ export const withServices = (classes: LinkRow['classes'], routes: readonly Servi
       return peer ? { ...peer, host, ...(isShared && { name: `${SHARED}${name}` }) } : []
     })
     const { shared, own = [] } = Object.groupBy(aliases, ({ name }) => (name.startsWith(SHARED) ? 'shared' : 'own'))
-    // An open link only counts the packets.
+    // A rule with an open link changes nothing, and only counts the packets.
     const counting = shared && !same.link.drop ? [{ ...same, link: openLink, peers: shared }] : []
     return [{ ...same, peers: [...peers, ...own] }, ...counting]
   })

@@ -7,13 +7,13 @@ export interface ElectionTimes {
   /** How long other processes wait after the last renewal they saw. */
   readonly leaseMs: number
   /**
-   * A leader that could not renew for so long stops writing. Less than `leaseMs`, so that its writes end before another one
-   * leads.
+   * A leader that could not renew for this long stops writing. It is less than `leaseMs`, so that the writes end before
+   * another process leads.
    */
   readonly renewMs: number
   /** The time from one request for the lease to the next. */
   readonly retryMs: number
-  /** The same while this process leads, if that is shorter. */
+  /** The time between two renewals while this process leads. The default is `retryMs`. */
   readonly renewEveryMs?: number
 }
 export const electionTimes: ElectionTimes = { leaseMs: 15_000, renewMs: 10_000, retryMs: 2_000, renewEveryMs: 400 }
@@ -37,7 +37,7 @@ export interface Election {
   readonly times: ElectionTimes
   /** The lease as last read, undefined when there is none. */
   readonly seen: SeenLease | undefined
-  /** When this state of it was first read. */
+  /** When this version of the lease was first read. */
   readonly seenAt: number
   /** When this process sent its last successful renewal; undefined while it does not hold the lease. */
   readonly heldSince: number | undefined
@@ -51,14 +51,14 @@ export const newElection = (identity: string, times: ElectionTimes = electionTim
   heldSince: undefined,
 })
 
-/** The state after the lease was read. */
+/** Returns the state after the lease was read. */
 export function observed(state: Election, seen: SeenLease | undefined, now: number): Election {
   if (seen?.resourceVersion === state.seen?.resourceVersion) return state
   const held = seen?.record.holderIdentity === state.identity ? state.heldSince : undefined
   return { ...state, seen, seenAt: now, heldSince: held }
 }
 
-/** The state after a successful write. `sentAt`: when the request was sent, because the lease may be that old. */
+/** Returns the state after a successful write. The lease counts from `sentAt`, when the request was sent. */
 export const afterWrite = (state: Election, seen: SeenLease, sentAt: number, now: number): Election => ({
   ...state,
   seen,
@@ -76,7 +76,7 @@ export type ElectionStep =
   /** Write this record, but only if the lease is unchanged (or still absent). */
   { readonly kind: 'write'; readonly record: LeaseRecord } | { readonly kind: 'wait'; readonly holder: string }
 
-/** The next step after the lease was read. `wallClock` is only for people who read the lease. */
+/** Returns the next step after the lease was read. `wallClock` is only for people who read the lease. */
 export function decide(state: Election, now: number, wallClock: Date): ElectionStep {
   const { identity, seen, seenAt, times } = state
   const at = microTime(wallClock)
@@ -93,7 +93,9 @@ export function decide(state: Election, now: number, wallClock: Date): ElectionS
   return { kind: 'write', record: { ...ours, acquireTime: at, leaseTransitions: leaseTransitions + 1 } }
 }
 
-/** The record that lets another process lead at once; undefined when this process does not hold the lease. */
+/**
+ * Returns the record that lets another process lead immediately, or undefined if this process does not hold the lease.
+ */
 export function released(state: Election, wallClock: Date): LeaseRecord | undefined {
   if (state.heldSince === undefined || state.seen?.record.holderIdentity !== state.identity) return undefined
   const at = microTime(wallClock)

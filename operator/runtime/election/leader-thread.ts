@@ -18,7 +18,7 @@ export interface LeaseWorkerInput {
   readonly options: Pick<LeaderOptions, 'lease' | 'identity' | 'times'>
   /** Until when the process may write, by `processClockMs`. It is shared memory, because a busy thread reads messages late. */
   readonly writesUntil: BigInt64Array
-  /** The worker counts up, and the main thread resets it. */
+  /** The worker counts its heartbeats here, and the main thread resets the count to show that it does not hang. */
   readonly missedBeats: Int32Array
 }
 
@@ -26,7 +26,7 @@ export interface LeaseListener {
   note(note: LeaderNote): void
 }
 
-/** It has the credentials of the process. */
+/** Runs the election in a worker thread, which uses the credentials of the process. */
 export class LeaderThread implements Leadership {
   readonly #options: LeaderOptions
   readonly #writesUntil = new BigInt64Array(new SharedArrayBuffer(8))
@@ -56,7 +56,10 @@ export class LeaderThread implements Leadership {
     throw this.#endWrites('this process does not lead')
   }
 
-  /** The thread goes on renewing until `release`. An error in it is an uncaught exception of the process. */
+  /**
+   * Starts the thread, which goes on renewing until `release`. An error in the thread is an uncaught exception of the
+   * process.
+   */
   async run(signal: AbortSignal): Promise<void> {
     const { onNote, ...options } = this.#options
     const missedBeats = new Int32Array(new SharedArrayBuffer(4))

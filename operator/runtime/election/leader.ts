@@ -24,9 +24,9 @@ import {
   type SeenLease,
 } from './election.ts'
 
-/** Spreads the requests of followers; client-go's factor. */
+/** This factor, which is client-go's, spreads the requests of followers. */
 const JITTER = 1.2
-/** Monotonic milliseconds, which must advance while the process is stopped (SIGSTOP). */
+/** Returns monotonic milliseconds. This clock must advance while the process is stopped (SIGSTOP). */
 const now = (): number => performance.now()
 
 export type LeaderNote =
@@ -38,7 +38,7 @@ export type LeaderNote =
 
 export interface LeaderOptions {
   readonly lease: ObjectName
-  /** Unique to this process: the pod's name and a random part. */
+  /** The name of this process: that of its pod, and a random part that makes it unique. */
   readonly identity: string
   readonly times?: ElectionTimes
   readonly onNote?: (note: LeaderNote) => void
@@ -56,7 +56,7 @@ export class Leader implements WriteGuard {
   readonly #term = new AbortController()
   readonly #elected = Promise.withResolvers<void>()
   #state: Election
-  /** Present while this process may write. */
+  /** Aborts the writes in flight. It is present only while this process may write. */
   #writes: AbortController | undefined
   /** True from its election until the end of its term. */
   #leading = false
@@ -87,8 +87,8 @@ export class Leader implements WriteGuard {
   }
 
   /**
-   * To be called before every write; returns the signal for it. It reads the clock too, because after a pause of the whole
-   * process other code may run before the timer that stops the writes.
+   * Returns the signal for a write, and must be called before each one. It reads the clock too, because after a pause
+   * of the whole process, other code may run before the timer that stops the writes.
    * @throws NotLeaderError
    */
   check(): AbortSignal {
@@ -201,7 +201,7 @@ export class Leader implements WriteGuard {
     return await ifFound(this.#api.send({ method: 'GET', path, signal, deadlineMs: this.#deadlineMs }).then(seenLease))
   }
 
-  /** @throws ApiError with status 409 when the lease has changed */
+  /** Writes the lease if it is still as `seen`. @throws ApiError with status 409 if it has changed. */
   async #write(record: LeaseRecord, seen: SeenLease | undefined, signal: AbortSignal): Promise<SeenLease> {
     const { lease } = this.#options
     const metadata = { ...lease, ...(seen && { resourceVersion: seen.resourceVersion }) }
@@ -213,7 +213,7 @@ export class Leader implements WriteGuard {
     return seenLease(answer)
   }
 
-  /** Short enough for a second request before the lease expires. */
+  /** A request's deadline is short enough to leave time for a second request before the lease expires. */
   get #deadlineMs(): number {
     return Math.max(1, this.#times.renewMs / 2)
   }

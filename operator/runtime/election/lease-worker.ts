@@ -1,6 +1,7 @@
 // The thread of leader-thread.ts. It competes for the lease until it gets a message, and then releases it and ends.
 
 import { parentPort, workerData } from 'node:worker_threads'
+import { required } from '../../../foundation/required.ts'
 import { threadChannel } from '../../../foundation/rpc/channels.ts'
 import { connectRpc } from '../../../foundation/rpc/connection.ts'
 import { Api } from '../api.ts'
@@ -13,7 +14,8 @@ const MAX_MISSED_BEATS = 60
 
 const { options, writesUntil, missedBeats } = workerData as LeaseWorkerInput
 const stop = new AbortController()
-const { notify } = connectRpc<LeaseListener>(threadChannel(parentPort!), { release: () => stop.abort() })
+const channel = threadChannel(required(parentPort, 'the port to the main thread'))
+const { notify } = connectRpc<LeaseListener>(channel, { release: () => stop.abort() })
 const leader = new Leader(new Api(credentials()), {
   ...options,
   onNote: note => notify('note', note),

@@ -22,7 +22,7 @@ export type StreamResult =
     }
 
 export interface RetryState {
-  /** Failures since the last successful list or watch. */
+  /** The number of failures since the last successful list or watch. */
   readonly failures: number
   readonly staleLists: number
 }
@@ -38,12 +38,16 @@ export interface InformerStep {
 
 /** A stream that ends sooner counts as failed, so that there is a pause before the next one. */
 export const SHORT_WATCH_MS = 1_000
-/** After so many outdated lists in a row, 15 s in sum, the next one is accepted, because etcd was probably restored. */
+/**
+ * After this many outdated lists in a row, which take 15 s, the next one is accepted, because etcd was probably
+ * restored.
+ */
 export const MAX_STALE_LISTS = 6
 
-/** Status codes after which a watch cannot be resumed, because the version or the resource is gone or refused. */
+/** A watch cannot be resumed after these status codes, because the version or the resource is gone or refused. */
 const needsList = new Set([400, 403, 404, 410])
 
+/** Returns the informer's next action, and the pause before it. `watching` says whether the last action was a watch. */
 export function planRetry(standing: RetryState, outcome: StreamResult, watching: boolean, rng: Rng): InformerStep {
   const failures = standing.failures + 1
   const failed = { failures, staleLists: 0 }

@@ -1,4 +1,5 @@
-// Informers of several resources: one of each for all namespaces, or one of each for every served namespace.
+// A set of informers for several resources. Each resource has one informer for all namespaces, or one for each served
+// namespace.
 import type { Api } from '../api.ts'
 import type { ApiResource, KubeObject } from '../resource.ts'
 import { Informer, type InformerNote, type InformerOptions } from './informer.ts'
@@ -11,13 +12,13 @@ export type WatchTimes = Required<Pick<InformerOptions<KubeObject>, 'watchSecond
 
 export interface InformerSetOptions {
   readonly api: Api
-  /** All when empty. */
+  /** The served namespaces. An empty list means all of them. */
   readonly namespaces: readonly string[]
   readonly watchTimes?: WatchTimes | undefined
   readonly onNote: (informer: string, resource: ApiResource, note: InformerNote) => void
   /** Called when an object of a testnet changed; `key` is the testnet's `namespace/name`. */
   readonly onTestnet: (key: string) => void
-  /** Called before that when it was deleted. */
+  /** Called before `onTestnet` if the object was deleted. */
   readonly onDeleted: (resource: ApiResource, object: KubeObject) => void
 }
 
@@ -31,7 +32,10 @@ export class InformerSet {
     this.#byNamespace = new Map(namespaces.length === 0 ? [[undefined, []]] : namespaces.map(name => [name, []]))
   }
 
-  /** One list for each served namespace, or one for all. The informers do nothing until they are run. */
+  /**
+   * Returns the informers as one list for each served namespace, or one list for all. They do nothing until they are
+   * run.
+   */
   get places(): (readonly Informer<KubeObject>[])[] {
     return [...this.#byNamespace.values()]
   }

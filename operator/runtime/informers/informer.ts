@@ -15,7 +15,7 @@ const PAGE_SIZE = 500
  * before the end.
  */
 export const WATCH_SECONDS = 45
-/** A stream that lasts so much longer counts as dead. Together with WATCH_SECONDS less than a minute. */
+/** A stream that lasts this much longer counts as dead. Together with WATCH_SECONDS, that is less than a minute. */
 export const WATCH_GRACE_MS = 8_000
 /** An informer without an answer for so long is not healthy. */
 export const DEAF_AFTER_MS = 60_000
@@ -27,7 +27,7 @@ export type StoreChange<T> =
   | { readonly kind: 'updated'; readonly object: T; readonly before: T }
   | { readonly kind: 'deleted'; readonly object: T }
 
-/** Reports for metrics and logs. */
+/** What an informer reports for metrics and logs. */
 export type InformerNote =
   | { readonly kind: 'listed'; readonly objects: number }
   | { readonly kind: 'watching'; readonly resourceVersion: string }
@@ -41,7 +41,7 @@ export interface InformerOptions<T extends KubeObject> {
   readonly onNote?: (note: InformerNote) => void
   /** Removes unneeded fields before an object is stored; `managedFields` are always removed. */
   readonly trim?: (object: T) => T
-  /** Monotonic milliseconds. */
+  /** Returns monotonic milliseconds. */
   readonly now?: () => number
   readonly pageSize?: number
   readonly watchSeconds?: number
@@ -76,7 +76,7 @@ export class Informer<T extends KubeObject> {
     return this.#store
   }
 
-  /** True since the first list. */
+  /** Whether the first list has arrived. */
   get hasSynced(): boolean {
     return this.#hasSynced
   }
@@ -228,7 +228,7 @@ export class Informer<T extends KubeObject> {
     return { kind: 'ended', lastedMs: this.#now() - started }
   }
 
-  /** False when the event is older than the one before it. */
+  /** Applies the event to the store. Returns false if it is older than the event before it. */
   #take(event: WatchEvent<T>): boolean {
     const version = event.type === 'BOOKMARK' ? event.resourceVersion : event.object.metadata.resourceVersion
     if (version === undefined || isOlderVersion(version, this.#cursor)) return false

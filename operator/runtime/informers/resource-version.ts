@@ -3,7 +3,7 @@
 
 const DECIMAL = /^[1-9][0-9]*$/
 
-/** True when `a` was certainly written before `b`; false when not, or when that is not known. */
+/** Returns true if `a` was certainly written before `b`, and false if it was not or that is not known. */
 export function isOlderVersion(a: string, b: string): boolean {
   if (!DECIMAL.test(a) || !DECIMAL.test(b)) return false
   return a.length === b.length ? a < b : a.length < b.length

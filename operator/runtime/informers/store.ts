@@ -7,7 +7,9 @@ export type IndexBy<T> = (object: T) => readonly string[]
 /** The read-only part of a store, for reconcilers. */
 export interface ReadStore<T extends KubeObject> {
   get(key: string): T | undefined
-  /** Objects with that value of the index, in no particular order. @throws Error when there is no such index */
+  /**
+   * Returns the objects with that value of the index, in no particular order. @throws Error if there is no such index.
+   */
   by(index: string, value: string): T[]
   list(): T[]
   readonly size: number
@@ -43,7 +45,7 @@ export class ObjectStore<T extends KubeObject> implements ReadStore<T> {
     return [...(found.keys.get(value) ?? [])].flatMap(key => this.#objects.get(key) ?? [])
   }
 
-  /** Returns the previous object. */
+  /** Stores the object, and returns the one that it replaces. */
   set(object: T): T | undefined {
     const key = keyOf(object.metadata)
     const before = this.delete(key)

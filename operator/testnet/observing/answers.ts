@@ -12,17 +12,17 @@ export interface PollAnswers extends NetworkAnswers {
   readonly earlier: readonly NodeStatus[]
   /** The newest answer of each node that is not silent. */
   readonly present: readonly NodeStatus[]
-  /** Names, in the order given. */
+  /** The names of the silent nodes, in the order of `names`. */
   readonly silent: readonly string[]
   /** When the first answer of the earlier round came, milliseconds since the epoch. */
   readonly earlierAt: number | undefined
-  /** Blocks that heads of one round may be apart, because the nodes are not all asked at the same moment. */
+  /** How many blocks the heads of one round may be apart, because the nodes are not all asked at the same moment. */
   readonly maxLag: number
   /** Milliseconds since the newest head was made, by the clocks of the nodes; infinite when that is not known. */
   readonly headAgeMs: number
 }
 
-/** `names`: of the nodes that should answer. `now`: milliseconds since the epoch. */
+/** Sums up the answers of the nodes `names`, which should all answer. `now` is in milliseconds since the epoch. */
 export function answersOf(names: readonly string[], rounds: Rounds, blockIntervalMs: number, now: number): PollAnswers {
   const read = (round: ReadonlyMap<string, StatusAnswer>) =>
     names.flatMap(name => {

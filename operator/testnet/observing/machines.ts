@@ -2,15 +2,17 @@
 // ready only after 40 s, which is too late for a testnet's status. Pure, except for its own table.
 import type { KubeNode, Lease } from '../../runtime/resource.ts'
 
-/** Two missed renewals and some tolerance. */
+/** A machine counts as lost after this time, which allows for two missed renewals and some tolerance. */
 export const STALE_LEASE_MS = 25_000
 
 export class Machines {
-  /** Holds for each node name the last renewal, and when it was observed. Clocks of different machines are never compared. */
+  /**
+   * The last renewal of each machine, and when this process saw it. Clocks of different machines are never compared.
+   */
   readonly #renewals = new Map<string, { readonly renewTime: string; readonly seenAt: number }>()
   #listeningSince = Number.NEGATIVE_INFINITY
 
-  /** A lease was added or changed; `now` is monotonic. */
+  /** Notes that a lease was added or changed. `now` is in monotonic milliseconds. */
   renewed({ metadata, spec }: Lease, now: number): void {
     const renewTime = String(spec?.renewTime ?? '')
     if (this.#renewals.get(metadata.name)?.renewTime === renewTime) return
@@ -21,12 +23,14 @@ export class Machines {
     this.#renewals.delete(metadata.name)
   }
 
-  /** The leases are watched (again). Renewals missed while they were not say nothing about the machines. */
+  /**
+   * Notes that the watch of the leases works again. Renewals that were missed until now say nothing about the machines.
+   */
   listening(now: number): void {
     this.#listeningSince = now
   }
 
-  /** The lost machines by name, each with the reason. */
+  /** Returns the reason for each lost machine, by its name. */
   lost(nodes: readonly KubeNode[], now: number): Map<string, string> {
     const lost = new Map<string, string>()
     for (const { metadata, status } of nodes) {

@@ -1,23 +1,25 @@
-// The view of a node, from the state of its pod and from its own status.
+// Builds the view of each node that the read API serves, from the state of its pod and the node's own status.
 
 import type { NodeView, NodeViewState } from '../../../api/cluster/read-api.ts'
 import { type JoinTime, joinText } from '../../../api/testnet/join-time.ts'
 import { isTwin, TWIN_NOTE } from '../../../api/testnet/roles.ts'
+import { required } from '../../../foundation/required.ts'
 import type { ProcessSpec } from '../../../testnet/spec.ts'
 import { reportedView, withNewestSet } from '../../../testnet/state/reported-view.ts'
-import { nodeContainerName } from '../../attach/members.ts'
-import { podOfNode, ports } from '../../build/names.ts'
+import { nodeContainerName, podSelectionOf } from '../../attach/members.ts'
+import { ports, servingPodName } from '../../build/names.ts'
 import type { Pod } from '../../runtime/resource.ts'
 import { findingsByPod } from '../reporting/causes.ts'
 import type { PodProblem } from '../reporting/pod-problem.ts'
 import type { StatusAnswer, TestnetWorld } from '../world.ts'
 import { isReady, isTerminating, isUp, nodeContainer } from './pods.ts'
 
-/** Causes that do not disappear without a change. */
+/** These causes do not go away unless somebody changes something. */
 const failures: ReadonlySet<string> = new Set(['ImagePull', 'CannotStart', 'VolumeNotBound'])
 
 /**
- * The views of `nodes`, in their order. `awaited`: groups that join later, by name. `now`: milliseconds since the epoch.
+ * Returns the views of `nodes`, in their order. `awaited` has the groups that join later, by name. `now` is in
+ * milliseconds since the epoch.
  */
 export function nodeViews(
   world: TestnetWorld,
@@ -31,7 +33,7 @@ export function nodeViews(
   const newest = withNewestSet([...rounds.latest.values()].map(({ status }) => status))
   return nodes.map(node => {
     const { name, role, group, region, peerId } = node
-    const pod = byName.get(podOfNode(testnet.metadata.name, node))
+    const pod = byName.get(servingPodName(testnet.metadata.name, node))
     const finding = pod && findings.get(pod.metadata.name)
     const answer = rounds.latest.get(name)
     const status = answer?.status ?? rounds.earlier.get(name)?.status
@@ -40,6 +42,11 @@ export function nodeViews(
     // An observer is ready only while its node answers.
     const isUnread = node.attached && silent && pod && isUp(pod)
     const state = joins ? 'not-joined' : isUnread ? 'silent' : stateOf(testnet.spec.suspend, pod, finding, silent)
+    const explainState = (): string => {
+      if (joins) return joinText(joins)
+      if (state === 'ready') return isTwin({ role }) ? TWIN_NOTE : ''
+      return answer?.status?.storeFailure ?? reasonOf(state, isUnread ? undefined : finding, answer)
+    }
     const ip = pod?.status?.podIP
     return {
       name,
@@ -54,13 +61,7 @@ export function nodeViews(
       pod: pod?.metadata.name ?? '',
       machine: pod?.spec?.nodeName ?? '',
       ...(node.attached && selectedPodView(world, node)),
-      reason: joins
-        ? joinText(joins)
-        : state === 'ready'
-          ? isTwin({ role })
-            ? TWIN_NOTE
-            : ''
-          : (answer?.status?.storeFailure ?? reasonOf(state, isUnread ? undefined : finding, answer)),
+      reason: explainState(),
     }
   })
 }
@@ -72,7 +73,8 @@ function selectedPodView(
 ): Pick<NodeView, 'pod' | 'machine' | 'restarts'> {
   const member = testnet.status?.members?.find(({ name }) => name === node.name)
   const pod = attachment?.pods.find(({ metadata }) => metadata.uid === member?.uid)
-  const container = pod && nodeContainerName(testnet.spec.groups.find(({ name }) => name === node.group)!.pods!, pod)
+  const group = testnet.spec.groups.find(({ name }) => name === node.group)
+  const container = pod && nodeContainerName(podSelectionOf(required(group, 'group', node.group)), pod)
   const restarts = pod?.status?.containerStatuses?.find(({ name }) => name === container)?.restartCount ?? 0
   return { pod: member?.pod ?? '', machine: pod?.spec?.nodeName ?? '', restarts }
 }

@@ -1,4 +1,5 @@
-// Makes a World from informer stores, the node poller and the memory of this process. Reads caches only; sends no requests.
+// Collects a `TestnetWorld` from the informer stores, the node poller and the memory of this process. It sends no
+// requests.
 import { randomBytes } from 'node:crypto'
 import { nodeConfigSchema } from '../../../api/configs/node-config.ts'
 import { ADMIN_TOKEN } from '../../build/configuration.ts'
@@ -17,15 +18,15 @@ import { testnets } from '../stored-testnet.ts'
 import type { ObjectRefusal, Rounds, TestnetWorld } from '../world.ts'
 import type { WriteMemory } from '../write-memory.ts'
 import { eventTime } from './event-time.ts'
-import { BY_NAMESPACE, regardable, routes, type Stores, testnetKey } from './stores.ts'
+import { BY_NAMESPACE, routes, type Stores, testnetKey, warnedKinds } from './stores.ts'
 
-/** Older warnings are ignored. */
+/** Warnings that are older than this are ignored. */
 const WARNINGS_MS = 10 * 60_000
-/** A plan gets at most so many warnings, the newest. */
+/** The planner gets only this many warnings, the newest ones. */
 const MAX_WARNINGS = 256
 const TOKEN_BYTES = 32
 
-/** Kinds of objects that a plan may apply. */
+/** A plan may apply objects of these kinds. */
 const applied: readonly ApiResource[] = [
   resources.networkPolicies,
   resources.services,
@@ -36,6 +37,7 @@ const applied: readonly ApiResource[] = [
   ...routes,
 ]
 
+/** Returns the key of an object in `TestnetWorld.stored`. */
 export const worldKey = (resource: ApiResource, name: string): string => `${resource.plural}/${name}`
 
 export interface Sources {
@@ -44,17 +46,18 @@ export interface Sources {
   readonly rounds: Rounds
   readonly refusals: readonly ObjectRefusal[]
   readonly statusWrittenAt: number | undefined
-  /** Used while no valid token is stored. */
+  /** The administration token to use while no valid one is stored. */
   readonly token: string
   /** Objects that the API server returned and the stores lack: those of another owner, and very new ones. */
   readonly found: readonly { readonly resource: ApiResource; readonly object: KubeObject }[]
-  /** Milliseconds since the epoch, and of a monotonic clock. */
+  /** The present time in milliseconds, since the epoch and on a monotonic clock. */
   readonly now: number
   readonly monotonic: number
 }
 
 export const drawToken = (): string => randomBytes(TOKEN_BYTES).toString('base64url')
 
+/** Returns the present state of the testnet's objects, pods and nodes. */
 export function observeTestnet(
   { testnet, hold }: Pick<TestnetWorld, 'testnet' | 'hold'>,
   sources: Sources,
@@ -117,7 +120,7 @@ function recentWarnings(events: readonly Event[], about: ReadonlySet<string>, no
   return events
     .filter(
       event =>
-        regardable.some(({ kind }) => kind === event.regarding?.kind) &&
+        warnedKinds.some(({ kind }) => kind === event.regarding?.kind) &&
         about.has(event.regarding?.name ?? '') &&
         eventTime(event) > now - WARNINGS_MS,
     )

@@ -1,5 +1,5 @@
-// Finds what a Testnet needs of the others that it names. It has no objects until those that it uses are ready. What it has read of
-// them stays in its Secret, so that it can restart while they are down (ADR 26).
+// Finds what a Testnet needs from the other Testnets that it names. It gets no objects until those that it uses are
+// ready. What was read from them stays in its Secret, so that it can restart while they are down (ADR 26).
 
 import { isDeepStrictEqual } from 'node:util'
 import { usableNodeNames } from '../../../api/check/clients/services.ts'
@@ -8,6 +8,7 @@ import { selectsPods } from '../../../api/cluster/pod-members.ts'
 import { isService } from '../../../api/testnet/roles.ts'
 import { foreignUses, namedTestnets, neededTestnets } from '../../../api/testnet/several-testnets.ts'
 import { testnetDocument } from '../../../api/testnet/testnet.ts'
+import { required } from '../../../foundation/required.ts'
 import { expand } from '../../../testnet/expand.ts'
 import { usedProcessOf } from '../../../testnet/network/used-testnets.ts'
 import { processesIn } from '../../../testnet/services.ts'
@@ -24,17 +25,24 @@ import { readPodAccess } from '../planning/pod-access.ts'
 import { linkedIn, type StoredTestnets, testnets } from '../stored-testnet.ts'
 import type { TestnetWorld, ValidTestnet } from '../world.ts'
 import { storedSecretText } from './observe.ts'
-import { isReady } from './pods.ts'
+import { isReady, podIpOf } from './pods.ts'
 import type { Stores } from './stores.ts'
 
-/** A service whose pod is replaced may prepare again, with other outputs. */
+/**
+ * Returns a digest that changes when a testnet must be read again. It covers the pods of services, because a replaced
+ * one may prepare again, with other outputs.
+ */
 function versionOf({ metadata, status }: ValidTestnet, stores: Stores): string {
-  const pods = stores.of(resources.pods, metadata.namespace!)?.by(BY_TESTNET, keyOf(metadata)) ?? []
+  const namespace = required(metadata.namespace, 'the namespace of Testnet', metadata.name)
+  const pods = stores.of(resources.pods, namespace)?.by(BY_TESTNET, keyOf(metadata)) ?? []
   const ofServices = pods.filter(pod => isService({ role: pod.metadata.labels?.[ROLE_LABEL] }))
   return digest([metadata.uid, status?.specDigest, ofServices.map(pod => `${pod.metadata.uid} ${isReady(pod)}`).sort()])
 }
 
-/** Returns `world.others` itself while nothing has changed, because a blueprint is cached by it. */
+/**
+ * Returns what the testnet uses of others, or why it must wait. While nothing has changed, it returns the same object
+ * as `world.others`, because a blueprint is cached by that identity.
+ */
 export async function findOtherTestnets(
   world: TestnetWorld,
   sources: { readonly stores: Stores; readonly checked: StoredTestnets },
@@ -42,7 +50,8 @@ export async function findOtherTestnets(
 ): Promise<TestnetWorld['others']> {
   const { metadata } = world.testnet
   if (namedTestnets(world.testnet).length === 0 && !world.testnet.spec.bridges) return undefined
-  const linked = linkedIn(sources.stores.of(testnets, metadata.namespace!), metadata).flatMap(
+  const namespace = required(metadata.namespace, 'the namespace of Testnet', metadata.name)
+  const linked = linkedIn(sources.stores.of(testnets, namespace), metadata).flatMap(
     each => sources.checked.check(each).valid ?? [],
   )
   const found = whyUnusable(world.testnet, linked) ?? (await readUsed(world, linked, sources.stores, signal))
@@ -52,7 +61,12 @@ export async function findOtherTestnets(
 function whyUnusable(testnet: ValidTestnet, linked: readonly ValidTestnet[]): TestnetWorld['others'] {
   // All Testnets must see one order, so that only the later one reports a name that is taken.
   const all = [testnet, ...linked].sort(byAge).map(testnetDocument)
-  const own = all.find(({ metadata }) => metadata.name === testnet.metadata.name)!
+  const { name: ownName } = testnet.metadata
+  const own = required(
+    all.find(({ metadata }) => metadata.name === ownName),
+    'Testnet',
+    ownName,
+  )
   const missing = namedTestnets(own).find(name => !all.some(({ metadata }) => metadata.name === name))
   if (missing)
     return {
@@ -71,13 +85,19 @@ async function readUsed(
 ): Promise<TestnetWorld['others']> {
   const kept = usedProcessesIn(storedSecretText(testnet, stored, USED_FILE))
   const used: OtherTestnets['used'][number][] = []
-  // Selected pods have their own settings.
+  // A Testnet that selects pods needs nothing, because those pods have their own settings.
   for (const name of selectsPods(testnet.spec) ? [] : neededTestnets(testnet)) {
-    const other = linked.find(({ metadata }) => metadata.name === name)!
+    const other = required(
+      linked.find(({ metadata }) => metadata.name === name),
+      'the linked Testnet',
+      name,
+    )
     const names = [...new Set(foreignUses(testnet).flatMap(use => (use.testnet === name ? use.name : [])))]
     const known = names.flatMap(each => kept.filter(it => it.testnet === name && it.name === each))
     const isComplete = known.length === names.length
-    const isCurrent = isComplete && (hold !== undefined || known[0]!.version === versionOf(other, stores))
+    const isCurrent =
+      isComplete &&
+      (hold !== undefined || required(known[0], 'a used node of Testnet', name).version === versionOf(other, stores))
     const read = isCurrent ? known : await readOther(other, names, stores, signal)
     if (typeof read !== 'string') used.push(...read)
     else if (isComplete) used.push(...known)
@@ -100,18 +120,25 @@ async function readOther(other: ValidTestnet, names: readonly string[], stores: 
   const document = testnetDocument(other)
   const version = versionOf(other, stores)
   const processes = processesIn(expand(document))
-  // A service reports no parameters of the chain.
+  // One node is always asked, because a service reports no parameters of the chain.
   const first = usableNodeNames(other.spec)[0]
   const asked = processes
     .filter(each => isService(each) || each.name === first || names.includes(each.name))
     .map(each => {
       const pod = stores.of(resources.pods, namespace)?.get(keyOf({ namespace, name: podName(name, each.name) }))
-      return { ...each, statusUrl: pod && isReady(pod) ? `http://${inUrl(pod.status!.podIP!)}:${ports.http}` : '' }
+      return { ...each, statusUrl: pod && isReady(pod) ? `http://${inUrl(podIpOf(pod))}:${ports.http}` : '' }
     })
   const chain = await readPodAccess(document, namespace, asked, signal)
   if (chain.silent[0]) return `${chain.silent[0]} does not answer`
   return names.map(each => ({
-    ...usedProcessOf(chain, chain.nodes.find(node => node.name === each)!),
+    ...usedProcessOf(
+      chain,
+      required(
+        chain.nodes.find(node => node.name === each),
+        'node',
+        each,
+      ),
+    ),
     version,
   }))
 }

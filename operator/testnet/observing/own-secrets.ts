@@ -24,7 +24,7 @@ export class OwnSecrets {
     this.#known.set(name, { secret: this.#known.get(name)?.secret, at: Number.NEGATIVE_INFINITY })
   }
 
-  /** `secret`: undefined when there is none. */
+  /** Records the present state of a Secret. `secret` is undefined if it does not exist. */
   saw(name: string, secret: KubeObject | undefined): void {
     if (secret) this.#known.set(name, { secret, at: performance.now() })
     else this.#known.delete(name)
@@ -48,7 +48,10 @@ export class OwnSecrets {
   }
 }
 
-/** Returns the names that Secrets beside these objects have. A Secret is created after them, and removed before them. */
+/**
+ * Returns the names of the Secrets that may exist, judging by the stored ConfigMaps and Services. A Secret is created
+ * after those objects, and removed before them.
+ */
 export const secretsBeside = (testnet: string, stored: ReadonlyMap<string, KubeObject>): string[] =>
   [...stored].flatMap(([key, { metadata }]) => {
     if (key.startsWith(`${resources.configMaps.plural}/`)) return metadata.name
@@ -57,8 +60,8 @@ export const secretsBeside = (testnet: string, stored: ReadonlyMap<string, KubeO
   })
 
 /**
- * Reads a Secret by the dry run of an empty patch. Of a Secret that is not Trellis' it returns only the name. It returns undefined
- * when there is none, and after any other refusal, which the write then reports.
+ * Reads a Secret by the dry run of an empty patch. If the Secret is not Trellis' own, it returns only the name. It
+ * returns undefined if there is no such Secret, and after any other refusal, which the next write then reports.
  */
 export async function readSecret(
   writer: Writer,

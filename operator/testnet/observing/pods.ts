@@ -1,6 +1,7 @@
 // Reads the state of a pod.
 
 import type { Testnet } from '../../../api/testnet/testnet.ts'
+import { required } from '../../../foundation/required.ts'
 import { GROUP_LABEL, nodeOfPod } from '../../build/names.ts'
 import { NODE_CONTAINER } from '../../build/stateful-set.ts'
 import type { KubeObject, Pod, StatefulSet } from '../../runtime/resource.ts'
@@ -12,38 +13,45 @@ const REVISION_LABEL = 'controller-revision-hash'
 
 export const revisionOf = ({ metadata }: Pod): string | undefined => metadata.labels?.[REVISION_LABEL]
 
-/** The number at the end of the pod's name. */
+/** Returns the pod's index in its StatefulSet, which is the number at the end of its name. */
 export const ordinalOf = ({ metadata: { name } }: Pod): number => Number(name.slice(name.lastIndexOf('-') + 1))
 
 export const isTerminating = ({ metadata }: Pod): boolean => metadata.deletionTimestamp !== undefined
 
 export const conditionOf = ({ status }: Pod, type: string) => status?.conditions?.find(each => each.type === type)
 
-/** Ready and not being deleted. */
+/** Returns whether the pod is ready and not being deleted. */
 export const isReady = (pod: Pod): boolean => !isTerminating(pod) && conditionOf(pod, 'Ready')?.status === 'True'
 
-/** It has an address and has passed its startup probe, so its node answers, whether it is ready or not. */
+/**
+ * Returns whether the pod has an address and has passed its startup probe. Its node then answers, even if not ready.
+ */
 export const isUp = ({ metadata, status }: Pod): boolean =>
   !metadata.deletionTimestamp &&
   status?.phase === 'Running' &&
   Boolean(status.podIP) &&
   nodeContainer({ metadata, status })?.started === true
 
-/** Tells whether the pod's supervisor runs. A node that keeps crashing may never pass its startup probe. */
+/** Returns whether the pod's node supervisor runs. A node that keeps crashing may never pass its startup probe. */
 export const isSupervised = (pod: Pod): boolean =>
   !isTerminating(pod) && Boolean(pod.status?.podIP) && nodeContainer(pod)?.state?.running !== undefined
 
-/** When it became ready or not ready, or was created; milliseconds since the epoch. */
+/** Returns when the pod last became ready or unready, or else was created, in milliseconds since the epoch. */
 export const readinessSince = (pod: Pod): number =>
   Date.parse(conditionOf(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp ?? '') || 0
 
+/** Returns the IP address of a pod that is known to have one, for example because `isUp` or `isSupervised` holds. */
+export const podIpOf = ({ metadata, status }: Pod): string =>
+  required(status?.podIP, 'the address of pod', metadata.name)
+
+/** Returns when the object was created, in milliseconds since the epoch, or 0 if it does not say. */
 export const madeAt = ({ metadata }: KubeObject): number => Date.parse(metadata.creationTimestamp ?? '') || 0
 
-/** The container of the node, which may have others beside it. */
+/** Returns the status of the node's container. The pod may have other containers too. */
 export const nodeContainer = ({ status }: Pod): ContainerStatus | undefined =>
   status?.containerStatuses?.find(({ name }) => name === NODE_CONTAINER)
 
-/** All containers, in the order in which they start. */
+/** Returns the statuses of all containers, in the order in which they start. */
 export const containersOf = ({ status }: Pod): readonly ContainerStatus[] => [
   ...(status?.initContainerStatuses ?? []),
   ...(status?.containerStatuses ?? []),
@@ -53,6 +61,7 @@ export const containersOf = ({ status }: Pod): readonly ContainerStatus[] => [
 export const isObserved = ({ metadata, status }: StatefulSet): boolean =>
   (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0)
 
+/** Returns the pods that the StatefulSet controls. */
 export function podsOf({ metadata }: Pick<StatefulSet, 'metadata'>, pods: readonly Pod[]): Pod[] {
   return pods.filter(pod =>
     pod.metadata.ownerReferences?.some(({ controller, uid }) => controller && uid === metadata.uid),

@@ -17,13 +17,15 @@ import type { Stores } from './stores.ts'
  * lease.
  */
 const MAX_AGE_MS = 250
-/** Testnets whose views are cached; that of 5,000 nodes has about 3 MB. */
+/** The views of this many testnets are cached. That of 5,000 nodes takes about 3 MB. */
 const MAX_REMEMBERED = 8
-/** The first answer about a testnet waits at most so long for a poll round: less than clients wait for the answer. */
+/**
+ * The first answer about a testnet waits at most this long for a poll round, which is less than clients wait for it.
+ */
 const FIRST_ROUND_MS = 5_000
 
 interface CachedView {
-  /** Monotonic. */
+  /** When the view was made, in monotonic milliseconds. */
   readonly at: number
   readonly nodes: readonly NodeView[]
   readonly heads: readonly Branch[]
@@ -44,7 +46,7 @@ export class TestnetReadSource implements ReadSource {
     this.#poller = poller
   }
 
-  /** Something about that testnet changed. */
+  /** Tells the subscribers that something about this testnet has changed. */
   changed(key: string): void {
     for (const listener of this.#listeners.get(key) ?? []) listener()
   }
@@ -53,7 +55,7 @@ export class TestnetReadSource implements ReadSource {
     const unlisted = this.#stores.required.places.map(place => place.find(({ hasSynced }) => !hasSynced))
     const pending = unlisted.find(informer => informer && informer.problem === undefined)
     if (pending) return `${pending.name} are not listed yet`
-    // Answers for the other namespaces when the objects of one cannot be listed.
+    // If only some namespaces cannot be listed, the API still answers for the others.
     const refused = unlisted.every(informer => informer) ? unlisted[0] : undefined
     return refused && `${refused.name} cannot be listed: ${refused.problem}`
   }
@@ -108,7 +110,7 @@ export class TestnetReadSource implements ReadSource {
     return seen
   }
 
-  /** The current state of the testnet. Its nodes are polled from now on, for FOLLOW_MS. */
+  /** Returns the current state of the testnet, and has its nodes polled for the next FOLLOW_MS. */
   #world(of: TestnetName): TestnetWorld | undefined {
     const key = keyOf(of)
     const world = this.#controller.world(key)

@@ -16,20 +16,22 @@ import { trimmedVolumes } from '../planning/old-revisions.ts'
 import { testnets, withReadableTestnetStatus } from '../stored-testnet.ts'
 import { Machines } from './machines.ts'
 
-/** Namespace of the kubelets' heartbeat leases. */
+/** The kubelets keep their heartbeat leases in this namespace. */
 const NODE_LEASES = 'kube-node-lease'
 
 export interface Stores extends Pick<InformerSet, 'of'> {
   /** Testnets, and objects with the label of one. No testnet is reconciled before those of its namespace are listed. */
   readonly required: InformerSet
-  /** Informers that are only needed to find causes, and those of routes. */
+  /** The informers of routes, and those that only help to explain problems. No testnet waits for them. */
   readonly optional: readonly Informer<KubeObject>[]
   /** Undefined when this operator may not read the cluster's Nodes. */
   readonly nodes: Informer<KubeNode> | undefined
   readonly machines: Machines
 }
 
-/** Kinds of objects that have the label of their testnet. Secrets have it too, but are not watched (own-secrets.ts). */
+/**
+ * Objects of these kinds have the label of their testnet. Secrets have it too, but are not watched (own-secrets.ts).
+ */
 export const labelled = [
   resources.statefulSets,
   resources.pods,
@@ -40,17 +42,19 @@ export const labelled = [
   resources.networkPolicies,
 ] as const
 
-/** These have the label too. No testnet waits for their informers, because a cluster may lack the kind. */
+/** Routes have the label too. No testnet waits for their informers, because a cluster may lack the kind. */
 export const routes: readonly ApiResource[] = [resources.ingresses, resources.httpRoutes]
 
-/** Index of events by namespace. */
+/** The name of the index of events by namespace. */
 export const BY_NAMESPACE = 'namespace'
 
+/** Returns the `namespace/name` of the testnet in the object's label, or undefined without that label. */
 export function testnetKey({ metadata }: KubeObject): string | undefined {
   const name = metadata.labels?.[TESTNET_LABEL]
   return name && metadata.namespace ? `${metadata.namespace}/${name}` : undefined
 }
 
+/** Creates the informers, without starting them. Machines are watched only if all namespaces are served. */
 export function openStores(options: InformerSetOptions): Stores {
   const required = new InformerSet(options)
   const optional = new InformerSet({
@@ -92,9 +96,10 @@ export function openStores(options: InformerSetOptions): Stores {
 
 /** Returns the key of the testnet that a warning concerns; undefined when it concerns none. */
 function testnetOf({ regarding }: Event, stores: InformerSet): string | undefined {
-  const found = regarding?.namespace && regardable.find(({ kind }) => kind === regarding.kind)
+  if (!regarding?.namespace) return undefined
+  const found = warnedKinds.find(({ kind }) => kind === regarding.kind)
   if (!found) return undefined
-  const about = stores.of(found as ApiResource, regarding.namespace!)?.get(`${regarding.namespace}/${regarding.name}`)
+  const about = stores.of(found as ApiResource, regarding.namespace)?.get(`${regarding.namespace}/${regarding.name}`)
   return about && testnetKey(about)
 }
 
@@ -114,8 +119,8 @@ function watchMachines(informers: InformerSet, machines: Machines): Informer<Kub
   return nodes
 }
 
-/** Kinds whose warnings matter to a testnet. */
-export const regardable = [resources.statefulSets, resources.pods, resources.persistentVolumeClaims] as const
+/** Only warnings about objects of these kinds matter to a testnet. */
+export const warnedKinds = [resources.statefulSets, resources.pods, resources.persistentVolumeClaims] as const
 
 type PodContainer = NonNullable<Pod['spec']>['containers'][number]
 

@@ -1,4 +1,6 @@
-// The wanted nodes and objects of a Testnet. They are cached, because they are expensive to make and seldom change.
+// A *blueprint* has the nodes and objects that a Testnet should have. Blueprints are cached, because they are expensive
+// to make and seldom change. The genesis is *pinned*: once it is stored in the testnet's ConfigMap, every later
+// blueprint uses it.
 
 import { selectsPods } from '../../../api/cluster/pod-members.ts'
 import type { Genesis } from '../../../api/configs/node-config.ts'
@@ -22,7 +24,7 @@ import { type ConfigMap, resources } from '../../runtime/resource.ts'
 import { problemLines } from '../../stored-document.ts'
 import type { TestnetWorld } from '../world.ts'
 
-/** Cached testnets (as many as stored-testnet.ts caches), and their nodes in all, at about 8 KB each. */
+/** The cache holds this many testnets, like that of stored-testnet.ts, and this many nodes at about 8 KB each. */
 const MAX_KEPT = 1_024
 const MAX_KEPT_NODES = 20_000
 
@@ -36,9 +38,9 @@ export interface Blueprint {
 }
 
 interface BlueprintGroup extends Group {
-  /** Digest of its pod template. */
+  /** The digest of the group's pod template. */
   readonly template: string
-  /** True when its data survives the deletion of its pods. */
+  /** Whether the group's data survives the deletion of its pods. */
   readonly keepsData: boolean
 }
 
@@ -72,7 +74,7 @@ export class Blueprints {
       // After the first apply the pinned text is the one that this process generated.
       (known.pinned === pinned || (pinned !== undefined && pinned === textOf(known.blueprint)))
     const genesis = known?.genesis ?? genesisIn(pinned)
-    const blueprint = same ? known.blueprint : draw(world, genesis, this.#settings)
+    const blueprint = same ? known.blueprint : buildBlueprint(world, genesis, this.#settings)
     this.#kept.delete(uid)
     this.#kept.set(uid, { spec, others: world.others, pinned, genesis, adminToken: world.adminToken, blueprint })
     this.#forget()
@@ -90,7 +92,7 @@ export class Blueprints {
   }
 }
 
-function draw(world: TestnetWorld, genesis: Genesis | undefined, settings: OperatorConfig): Blueprint {
+function buildBlueprint(world: TestnetWorld, genesis: Genesis | undefined, settings: OperatorConfig): Blueprint {
   const { metadata } = world.testnet
   const [waiting, others] = world.others && 'reason' in world.others ? [world.others] : [undefined, world.others]
   const written = testnetDocument(world.testnet)
@@ -98,7 +100,7 @@ function draw(world: TestnetWorld, genesis: Genesis | undefined, settings: Opera
   const { name, namespace = '' } = metadata
   const owner = controlledBy({ apiVersion: API_VERSION, kind: 'Testnet', metadata })
   const expanded = expand({ ...written, spec }, genesis)
-  // A rollout from relays to direct connections would split the chain, so a testnet keeps those with which it began.
+  // A change from relays to direct connections would split the chain, so a testnet keeps the kind with which it began.
   const pinned = pinnedMap(world)
   const direct = pinned ? connectsDirectly(pinned) : startsDirect({ spec, expanded, settings })
   const input = { spec, expanded, namespace, owner, settings, adminToken: world.adminToken, direct, others }
@@ -128,7 +130,7 @@ function draw(world: TestnetWorld, genesis: Genesis | undefined, settings: Opera
   return { owner, expanded, groups, objects, blocked }
 }
 
-/** The stored text with the genesis of this testnet; undefined when nothing is stored yet. */
+/** Returns the stored text that has the testnet's genesis, or undefined if nothing is stored yet. */
 const pinnedText = (world: TestnetWorld): string | undefined => pinnedMap(world)?.data?.[TESTNET_FILE]
 
 function pinnedMap({ testnet: { metadata }, stored }: TestnetWorld): ConfigMap | undefined {

@@ -5,7 +5,7 @@ import { greatestOf, hasGrown, oneChain } from '../../../testnet/state/convergen
 import type { PollAnswers } from '../observing/answers.ts'
 import type { ChainHealth } from './rollout.ts'
 
-/** `answers`: of the nodes that are ready. */
+/** Returns what a rollout must wait for, judging by the answers of the nodes that are ready. */
 export function chainHealth(answers: PollAnswers, blockIntervalMs: number): ChainHealth {
   const { asked, latest, earlier, silent, maxLag, earlierAt, headAgeMs } = answers
   const agreed = oneChain(latest, maxLag)

@@ -8,7 +8,7 @@ import { matchesIntent } from '../../runtime/drift.ts'
 import { isForeign } from '../../runtime/owner.ts'
 import { type ApiResource, type KubeObject, resources, type StatefulSet } from '../../runtime/resource.ts'
 import { podsOf } from '../observing/pods.ts'
-import { isRetryDue, withRetry } from '../reporting/missing-pods.ts'
+import { isRetryDue, withRetryAnnotation } from '../reporting/missing-pods.ts'
 import type { TestnetPlan, TestnetWorld } from '../world.ts'
 import type { Blueprint } from './blueprint.ts'
 import { waitsWithTemplates } from './experiment-hold.ts'
@@ -23,8 +23,8 @@ export interface ObjectChanges extends Pick<TestnetPlan, 'apply' | 'remove'> {
 }
 
 /**
- * `awaited`: groups that join later. All their objects but the StatefulSet are created at once. `now`: milliseconds since the
- * epoch.
+ * Returns the objects to apply and to remove. `awaited` has the groups that join later, which get all their objects
+ * except the StatefulSet immediately. `now` is in milliseconds since the epoch.
  */
 export function planChanges(
   world: TestnetWorld,
@@ -36,7 +36,7 @@ export function planChanges(
   const { blocked, owner } = blueprint
   if (!blueprint.objects) return { apply: [], remove: [], blocked }
   const secrets = environmentSecrets(world, blueprint)
-  // Before the routes, so that a cluster that refuses those does not hold them back.
+  // The Secrets come before the routes, so that a cluster that refuses the routes does not hold them back.
   const objects = [
     ...secrets.wanted,
     ...blueprint.objects.map(wanted => withTimeJumps(world, withServedPorts(world, blueprint, wanted))),
@@ -62,7 +62,7 @@ export function planChanges(
     const stored = world.stored.get(keyOf(final.resource, final.object))
     if (outdated.some(set => set === stored)) return []
     if (!stored || !matchesIntent(stored, final.object)) return [final]
-    return isSet && isRetryDue(stored, world, now) ? [withRetry(final, now)] : []
+    return isSet && isRetryDue(stored, world, now) ? [withRetryAnnotation(final, now)] : []
   })
   const wantedKeys = new Set(objects.map(({ resource, object }) => keyOf(resource, object)))
   for (const name of [...secrets.names, setupObject(owner)]) wantedKeys.add(`${resources.secrets.plural}/${name}`)
@@ -85,7 +85,10 @@ const resourceOf = (key: string): ApiResource | undefined =>
 
 const groupOf = ({ metadata }: KubeObject): string | undefined => metadata.labels?.[GROUP_LABEL]
 
-/** Pods mount the ConfigMaps and Secrets of their group and of the whole testnet. */
+/**
+ * Returns whether the StatefulSet's pods mount the object. They mount the ConfigMaps and Secrets of their group and of
+ * the whole testnet.
+ */
 function isReadBy({ resource, object }: WantedObject, set: WantedObject): boolean {
   const mounted: readonly string[] = [resources.configMaps.plural, resources.secrets.plural]
   if (!mounted.includes(resource.plural)) return false
@@ -93,8 +96,8 @@ function isReadBy({ resource, object }: WantedObject, set: WantedObject): boolea
 }
 
 /**
- * Groups whose volumes belong to an earlier testnet of the same name and are being deleted with its StatefulSet. New pods
- * would start with the data of another chain, and lose it.
+ * Returns the groups whose volumes belong to an earlier testnet of the same name, and are being deleted with its
+ * StatefulSet. New pods would start with the data of another chain, and then lose it.
  */
 function groupsWithLeftovers(
   { stored, claims, testnet }: TestnetWorld,

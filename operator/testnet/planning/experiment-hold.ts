@@ -13,14 +13,14 @@ import type { Blueprint } from './blueprint.ts'
 
 type Spec = Testnet['spec']
 
-/** Reason of the condition `Provisioned` while changes wait. */
+/** The condition `Provisioned` has this reason while changes wait. */
 export const EXPERIMENT_RUNNING = 'ExperimentRunning'
-/** Held specs that are cached, because a blueprint is cached by the identity of its spec. */
+/** This many held specs are cached, because a blueprint is cached by the identity of its spec. */
 const MAX_REMEMBERED = 256
 const MAX_SEEN = 4_096
 
 const digests = new WeakMap<Spec, string>()
-/** Leaves out the ttl, which is never held back. */
+/** Returns the digest of a spec without its `ttl`, which is never held back. */
 export const specDigest = (spec: Spec): string =>
   digests.getOrInsertComputed(spec, () => digest({ ...spec, ttl: undefined }))
 
@@ -36,7 +36,10 @@ export class HeldSpecs {
   /** The specs that Testnets have really had, by uid and digest. */
   readonly #seen = new RecentMap<string, true>(MAX_SEEN)
 
-  /** The testnet as the experiment expects it, and the changes that wait. `now`: milliseconds since the epoch. */
+  /**
+   * Returns the testnet as the experiment expects it, and the changes that wait. `now` is in milliseconds since the
+   * epoch.
+   */
   hold(
     testnet: ValidTestnet,
     experiment: ExperimentHold | undefined,
@@ -57,7 +60,8 @@ export class HeldSpecs {
     const known = this.#known.get(uid)
     if (known?.wanted === wanted && known.planned === planned) return known
     const before = checkStored({ ...testnet, spec: tryParseJson(planned) }).valid?.spec
-    // The plan is in the experiment's status, which someone may have written who may not change the Testnet.
+    // Only a spec that the Testnet has really had is trusted. The plan is in the experiment's status, whose author may
+    // not be allowed to change the Testnet.
     const wasReal = (spec: Spec) =>
       this.#seen.get(`${uid} ${specDigest(spec)}`) || testnet.status?.specDigest === specDigest(spec)
     // The end of a testnet is never held back.
@@ -69,7 +73,7 @@ export class HeldSpecs {
   }
 }
 
-/** What a person changed, in a few words each; empty when the specs are equal. */
+/** Describes each change in a few words. The list is empty if the specs are equal. */
 function changesBetween(before: Spec, after: Spec): string[] {
   if (digest(before) === digest(after)) return []
   const known = new Map(before.groups.map(group => [group.name, group]))
@@ -90,7 +94,10 @@ function changesBetween(before: Spec, after: Spec): string[] {
   return digest(settings(before)) === digest(settings(after)) ? changes : [...changes, 'new settings']
 }
 
-/** Whether this operator would restart nodes although their Testnet has not changed: it has another version or image. */
+/**
+ * Returns whether new pod templates must wait for an experiment. An operator with another version or image would
+ * otherwise restart nodes whose Testnet has not changed.
+ */
 export function waitsWithTemplates({ hold, stored, testnet }: TestnetWorld, { groups }: Blueprint): boolean {
   if (!hold) return false
   return groups.some(({ name, template }) => {

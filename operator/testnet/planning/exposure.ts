@@ -4,6 +4,7 @@ import type { ChainAccess } from '../../../api/access.ts'
 import { MAX_EXTERNAL_ADDRESSES, type TestnetStatus } from '../../../api/cluster/status.ts'
 import { testnetDocument } from '../../../api/testnet/testnet.ts'
 import { RecentMap } from '../../../foundation/bounded-map.ts'
+import { required } from '../../../foundation/required.ts'
 import { chainAccess } from '../../../testnet/network/endpoints.ts'
 import { environmentOf, exposedEndpoints, knownEndpoints, serviceUrls } from '../../build/expose.ts'
 import { environmentSecret, GROUP_LABEL, groupObject } from '../../build/names.ts'
@@ -13,13 +14,16 @@ import { type ApiResource, type KubeObject, resources, type Service } from '../.
 import type { TestnetWorld } from '../world.ts'
 import type { Blueprint } from './blueprint.ts'
 
-/** Testnets whose accounts are cached: deriving them takes tens of milliseconds. */
+/** The accounts of this many testnets are cached, because deriving them takes tens of milliseconds. */
 const MAX_REMEMBERED = 1_024
 
 export class ChainAccesses {
   readonly #known = new RecentMap<string, { readonly of: string; readonly access: ChainAccess }>(MAX_REMEMBERED)
 
-  /** Returns undefined while no node answers, because only a node knows the id and the address prefix of some chains. */
+  /**
+   * Returns the chain's accounts and parameters for the Secrets. It returns undefined while no node answers, because
+   * for some chains only a node knows the id and the address prefix.
+   */
   async of({ testnet: { metadata, spec }, rounds }: TestnetWorld): Promise<ChainAccess | undefined> {
     if (!spec.groups.some(({ expose }) => expose)) return undefined
     const answers = [...rounds.latest.keys()].sort().flatMap(name => rounds.latest.get(name)?.status ?? [])
@@ -58,8 +62,8 @@ export function environmentSecrets(
 }
 
 /**
- * Returns the object without the ports that the program of an exposed group is not known to have, if it is that group's Service. A port
- * that the stored Service has stays, because nodes report nothing while they are down.
+ * Removes from the Service of an exposed group the ports that its program is not known to serve. Any other object is
+ * returned unchanged. A port that the stored Service has stays, because nodes report nothing while they are down.
  */
 export function withServedPorts(world: TestnetWorld, blueprint: Blueprint, wanted: WantedObject): WantedObject {
   if (wanted.resource.plural !== resources.services.plural) return wanted
@@ -69,7 +73,9 @@ export function withServedPorts(world: TestnetWorld, blueprint: Blueprint, wante
   const endpoints = exposedEndpoints(world.testnet.spec, group)
   const stored = world.stored.get(`${resources.services.plural}/${metadata.name}`) as Service | undefined
   const served = [
-    ...knownEndpoints(world.testnet.spec, group, world.chain?.parameters).map(name => endpoints.get(name)!.port),
+    ...knownEndpoints(world.testnet.spec, group, world.chain?.parameters).map(
+      name => required(endpoints.get(name), 'endpoint', name).port,
+    ),
     ...(stored?.spec?.ports ?? []).map(({ port }) => port),
   ]
   const ports = spec.ports.filter(({ port }) => served.includes(port))

@@ -1,12 +1,12 @@
-// Groups that join later (spec.groups[].joins) and have not yet. A group has joined when its StatefulSet is stored; nothing
-// else records it. Pure.
+// Finds the groups that join later (`spec.groups[].joins`) and have not joined yet. A group has joined when its
+// StatefulSet is stored, and nothing else records that. Pure.
 import { hasCome, type JoinTime, joinTimeOf } from '../../../api/testnet/join-time.ts'
 import { greatestOf } from '../../../testnet/state/convergence.ts'
 import { groupObject } from '../../build/names.ts'
 import { madeAt } from '../observing/pods.ts'
 import type { TestnetWorld } from '../world.ts'
 
-/** Join times by the name of the group. `now`: milliseconds since the epoch. */
+/** Returns the join time of each group that still waits, by its name. `now` is in milliseconds since the epoch. */
 export function awaitedGroups(
   { testnet, statefulSets, rounds }: TestnetWorld,
   now: number,
@@ -24,7 +24,7 @@ export function awaitedGroups(
   )
 }
 
-/** Milliseconds until the next group joins by the clock; undefined when none does. */
+/** Returns the milliseconds until the next group joins by the clock, or undefined if none does. */
 export function nextJoinMs(awaited: ReadonlyMap<string, JoinTime>, now: number): number | undefined {
   const times = [...awaited.values()].flatMap(({ at }) => at ?? [])
   return times.length === 0 ? undefined : Math.max(0, Math.min(...times) - now)

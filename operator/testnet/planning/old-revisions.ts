@@ -14,11 +14,14 @@ const mountedBy = ({ configMap, secret, projected }: PodVolume): string[] =>
     ...(projected?.sources ?? []).flatMap(source => [source.configMap?.name, source.secret?.name]),
   ].filter(name => name !== undefined)
 
-/** Returns what `stillMounted` and the causes read of a pod's volumes. */
+/** Returns only the volumes that `stillMounted` and reporting/causes.ts read, so that cached pods stay small. */
 export const trimmedVolumes = (volumes: readonly PodVolume[]): PodVolume[] =>
   volumes.filter(volume => volume.persistentVolumeClaim || mountedBy(volume).length > 0)
 
-/** Returns a test for stored objects, by their key in the world: whether a pod mounts one, or may be created again with it. */
+/**
+ * Returns a function that tells whether a pod mounts a stored object, or may be created again with it. `key` is the
+ * object's key in `world.stored`.
+ */
 export function stillMounted({
   statefulSets,
   pods,
@@ -33,7 +36,10 @@ export function stillMounted({
 
 const groupOf = ({ metadata }: KubeObject): string | undefined => metadata.labels?.[GROUP_LABEL]
 
-/** Below its partition, a StatefulSet creates pods from its current revision. Only such a pod shows what that revision mounts. */
+/**
+ * Returns whether no pod shows what the StatefulSet's current revision mounts. Below its partition, it may still create
+ * pods from that revision.
+ */
 function hasUnseenRevision(set: StatefulSet, pods: readonly Pod[]): boolean {
   const { currentRevision, updateRevision } = set.status ?? {}
   if (!isObserved(set)) return true

@@ -28,9 +28,11 @@ import { addressesOf } from './exposure.ts'
 import { awaitedGroups, nextJoinMs } from './joining.ts'
 import { type Rollout, rollOut } from './rollout.ts'
 
-/** Reconciliation interval while the testnet is not provisioned, because causes and timeouts depend on the clock. */
+/**
+ * A testnet that is not provisioned is reconciled at this interval, because causes and timeouts depend on the clock.
+ */
 const REQUEUE_MS = 5_000
-/** Problems of a spec that are listed in the status. */
+/** The status lists at most this many problems of a spec. */
 const MAX_PROBLEMS = 8
 
 const nothing: TestnetPlan = {
@@ -52,7 +54,7 @@ export class Planner {
     this.#blueprints = new Blueprints(settings)
   }
 
-  /** `now`: milliseconds since the epoch. */
+  /** Returns the writes that bring the testnet nearer to its spec. `now` is in milliseconds since the epoch. */
   plan(world: TestnetWorld, now: number): TestnetPlan {
     const { testnet } = world
     // The garbage collector deletes its objects; creating any again would interfere.
@@ -94,7 +96,7 @@ export class Planner {
     })
   }
 
-  /** Every node that the Testnet asks for, in the order of its groups. `now`: milliseconds since the epoch. */
+  /** Returns a view of every node that the Testnet asks for, in the order of its groups. `now` is as in `plan`. */
   nodeViews(world: TestnetWorld, now: number): NodeView[] {
     return nodeViews(world, processesIn(this.#blueprints.of(world).expanded), awaitedGroups(world, now), now)
   }
@@ -113,7 +115,7 @@ export function invalidPlan(
   const rest = problems.length > MAX_PROBLEMS ? [`and ${problems.length - MAX_PROBLEMS} more`] : []
   const message = `this operator does not understand the spec: ${[...problems.slice(0, MAX_PROBLEMS), ...rest].join('; ')}`
   const verdict = { status: 'False', reason: 'Invalid', message } as const
-  const said = withConditions(
+  const invalid = withConditions(
     before?.conditions ?? [],
     [
       { type: 'Provisioned', ...verdict },
@@ -125,26 +127,28 @@ export function invalidPlan(
   // The other conditions stay as they were.
   const conditions = testnetConditions.flatMap(
     type =>
-      said.find(condition => condition.type === type) ?? before?.conditions?.find(known => known.type === type) ?? [],
+      invalid.find(condition => condition.type === type) ??
+      before?.conditions?.find(known => known.type === type) ??
+      [],
   )
   const status = { ...before, observedGeneration: generation, conditions: withProgress({ testnet, conditions }, now) }
   return withStatus({ testnet, ...written }, status, now, { notices: transitions(before, status, []) })
 }
 
-/** Milliseconds until the ttl is over; undefined without one. */
+/** Returns the milliseconds until the `ttl` is over, or undefined without one. */
 function timeLeft({ testnet: { metadata, spec } }: TestnetWorld, now: number): number | undefined {
   const madeAt = Date.parse(metadata.creationTimestamp ?? '')
   return spec.ttl === undefined || Number.isNaN(madeAt) ? undefined : madeAt + milliseconds(spec.ttl) - now
 }
 
-/** When the testnet stopped being provisioned as its spec wants, as far as its status says. */
+/** Returns when the testnet stopped being provisioned for its present spec, or `now` if its status does not say. */
 function changedAt({ metadata, status }: ValidTestnet, now: number): number {
   const provisioned = status?.conditions?.find(({ type }) => type === 'Provisioned')
   const isKnown = status?.observedGeneration === metadata.generation && provisioned?.status === 'False'
   return isKnown ? Date.parse(provisioned.lastTransitionTime) : now
 }
 
-/** The pod of a service or of a bridge is no node. */
+/** Counts the desired and the ready nodes. The pods of services and bridges are not nodes. */
 function countNodes({ groups }: Assessment): { desired: number; ready: number } {
   const ofNodes = groups.filter(({ isService }) => !isService)
   return {
@@ -207,9 +211,9 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
 /** Returns the condition that names the nodes of other builds, if there are any. */
 function buildConditions({ testnet, rounds, hold }: TestnetWorld, build: string | undefined, now: number): Condition[] {
   const { metadata, spec, status } = testnet
-  // A fault may run another build for a while.
+  // The condition stays as it is during an experiment, because a fault may run another build for a while.
   if (hold) return status?.conditions?.filter(({ type }) => type === SAME_BUILD) ?? []
-  // A single request may be lost.
+  // The earlier round counts too, because a single request may be lost.
   const nodes = [...rounds.latest].flatMap(([name, answer]) => answer.status ?? rounds.earlier.get(name)?.status ?? [])
   const others = nodesOfOtherBuilds(metadata, spec, nodes, build)
   if (!others) return []
@@ -230,7 +234,7 @@ function holdOf(world: TestnetWorld, blueprint: Blueprint): TestnetWorld['hold']
   return changes.length > 0 ? { ...world.hold, changes } : undefined
 }
 
-/** The plan with the status if it is worth a write now, otherwise with the time at which it will be. */
+/** Returns the plan with the status if that is worth a write now, and otherwise with the time at which it will be. */
 function withStatus(
   { testnet, statusWrittenAt, served }: { testnet: StoredTestnet } & Pick<TestnetWorld, 'statusWrittenAt' | 'served'>,
   status: TestnetStatus,
@@ -246,8 +250,8 @@ function withStatus(
   }
 }
 
-/** The least of the defined times. */
+/** Returns the smallest of the times that are defined. */
 export function earliest(...times: readonly (number | undefined)[]): number | undefined {
-  const given = times.filter(time => time !== undefined)
-  return given.length === 0 ? undefined : Math.min(...given)
+  const defined = times.filter(time => time !== undefined)
+  return defined.length === 0 ? undefined : Math.min(...defined)
 }

@@ -1,4 +1,4 @@
-// What `trellis env` knows of a testnet, for the pods of other testnets and for a runner.
+// Reads from a testnet's pods what `trellis env` shows, for the pods of other testnets and for a runner.
 
 import pLimit from 'p-limit'
 import type { ServedChain } from '../../../api/access.ts'
@@ -14,7 +14,10 @@ const MAX_CONCURRENT = 16
 
 export type AskedProcess = Pick<ProcessSpec, 'name' | 'group' | 'role'> & Pick<NodeEndpoint, 'statusUrl'>
 
-/** Asks these nodes and services for what only they know. Returns the chain with the names of their pods, and those that were `silent`. */
+/**
+ * Asks these nodes and services for what only they know. Returns the chain with URLs that name their pods, and lists in
+ * `silent` those that did not answer.
+ */
 export async function readPodAccess(
   testnet: Testnet,
   namespace: string,

@@ -1,13 +1,18 @@
-// Rolls out a new revision: decides which pods of each group may have it. There is one partition step at a time in the whole
-// testnet, and only while the chain is healthy. Pure, and computed from the stored objects each time: while the template of a
-// StatefulSet is the wanted one, its partition only falls; a new template starts above the highest ready pod.
+// Rolls out a new revision by deciding which pods of each group may have it. Here a *partition* is that of a
+// StatefulSet's rolling update, not a network fault: the pods from that index on get the new revision.
+// The whole testnet takes one step at a time, and only while the chain is healthy. A new template starts with its
+// partition above the highest ready pod, and from then on the partition only falls. Pure: the rollout is computed from
+// the stored objects each time.
 import { TEMPLATE_ANNOTATION } from '../../build/revision.ts'
 import type { Pod, StatefulSet } from '../../runtime/resource.ts'
 import { isObserved, isReady, isTerminating, madeAt, ordinalOf, readinessSince, revisionOf } from '../observing/pods.ts'
 
-/** Share of all nodes that one step may replace; one node at least. */
+/** One step may replace this share of all nodes, and at least one node. */
 const STEP_SHARE = 0.05
-/** Pods removed at a time that the StatefulSet controller would not replace, or only one by one. */
+/**
+ * The operator removes at most this many outdated pods at a time. The StatefulSet controller would replace them only
+ * one by one, or not at all.
+ */
 const MAX_REPLACED = 10
 /** A node that was not ready for so long before the rollout began does not delay it. */
 const DOWN_BEFORE_MS = 30_000
@@ -18,14 +23,14 @@ const PATIENCE_BLOCKS = 20
 export interface RolloutGroup {
   readonly name: string
   readonly replicas: number
-  /** Digest of the wanted template. */
+  /** The digest of the wanted pod template. */
   readonly template: string
   readonly stored: StatefulSet | undefined
   /** The pods of that StatefulSet. */
   readonly pods: readonly Pod[]
 }
 
-/** The state of the chain by the nodes' answers. */
+/** The state of the chain according to the nodes' answers. */
 export interface ChainHealth {
   /** What to wait for; undefined when all expected nodes answer and follow one chain. */
   readonly split: string | undefined
@@ -48,18 +53,18 @@ export interface Rollout {
 }
 
 export interface RolloutProgress {
-  /** Nodes of all groups with the newest revision. */
+  /** How many nodes of all groups have the newest revision. */
   readonly updated: number
   readonly total: number
   /** What the next step waits for; undefined when it does not wait. */
   readonly waitsFor: string | undefined
-  /** It has waited for longer than a step should take. */
+  /** Whether the rollout has waited for longer than a step should take. */
   readonly overdue: boolean
-  /** The last change is still being carried out: pods with a problem may be about to be replaced. */
+  /** Whether the last change is still being carried out, so that pods with a problem may be about to be replaced. */
   readonly isActing: boolean
 }
 
-interface Course extends RolloutGroup {
+interface GroupRollout extends RolloutGroup {
   /** Pods from this index on have, or are to get, the wanted revision. */
   readonly from: number
   /** Pods of the wanted revision that this rollout created. */
@@ -67,26 +72,29 @@ interface Course extends RolloutGroup {
   readonly rolling: boolean
 }
 
-/** `now`, and `changedAt`, when the last change of the Testnet was seen: milliseconds since the epoch. */
+/**
+ * Returns the next step of the rollout. `changedAt` is when the last change of the Testnet was seen. Both times are in
+ * milliseconds since the epoch.
+ */
 export function rollOut(groups: readonly RolloutGroup[], chain: ChainHealth, now: number, changedAt: number): Rollout {
-  const courses = groups.map(courseOf)
-  const partitions = new Map(courses.map(({ name, from }) => [name, from]))
-  const replace = courses.flatMap(leftBehind).slice(0, MAX_REPLACED)
-  const rolling = courses.filter(course => course.rolling)
-  const total = sum(courses, ({ replicas }) => replicas)
+  const states = groups.map(groupRolloutOf)
+  const partitions = new Map(states.map(({ name, from }) => [name, from]))
+  const replace = states.flatMap(leftBehind).slice(0, MAX_REPLACED)
+  const rolling = states.filter(state => state.rolling)
+  const total = sum(states, ({ replicas }) => replicas)
   if (rolling.length === 0) return { partitions, replace, progress: undefined }
 
-  const waitsFor = obstacle(courses, chain, now)
-  // From the last group to the first, as from the last node to the first, because bootstrap nodes usually come first.
+  const waitsFor = obstacle(states, chain, now)
+  // Groups are updated from the last to the first, like their nodes, because bootstrap nodes usually come first.
   const next = rolling.findLast(({ from }) => from > 0)
   if (waitsFor === undefined && next) {
     const share = Math.floor(total * STEP_SHARE)
-    const updated = sum(rolling, course => course.updated.size)
+    const updated = sum(rolling, state => state.updated.size)
     partitions.set(next.name, Math.max(0, next.from - Math.max(1, Math.min(updated, share))))
   }
-  const overdue = waitsFor !== undefined && now - Math.max(lastMove(courses), changedAt) > patience(chain)
-  const isActing = replace.length > 0 || courses.some(({ stored, template }) => stored && !isTakenUp(stored, template))
-  const updated = sum(courses, course => course.updated.size)
+  const overdue = waitsFor !== undefined && now - Math.max(lastMove(states), changedAt) > patience(chain)
+  const isActing = replace.length > 0 || states.some(({ stored, template }) => stored && !isTakenUp(stored, template))
+  const updated = sum(states, state => state.updated.size)
   return { partitions, replace, progress: { updated, total, waitsFor, overdue, isActing } }
 }
 
@@ -99,7 +107,7 @@ const isTakenUp = (stored: StatefulSet, template: string): boolean => isOf(templ
 
 const partitionOf = ({ spec }: StatefulSet): number => spec?.updateStrategy?.rollingUpdate?.partition ?? 0
 
-function courseOf(group: RolloutGroup): Course {
+function groupRolloutOf(group: RolloutGroup): GroupRollout {
   const { stored, replicas, template } = group
   const pods = group.pods.filter(pod => ordinalOf(pod) < replicas)
   // No pod runs: the testnet or the group is new, suspended or being resumed.
@@ -124,14 +132,14 @@ function courseOf(group: RolloutGroup): Course {
   return { ...group, pods, from, updated, rolling: !done }
 }
 
-/** What the next step has to wait for; undefined when it can be made now. */
-function obstacle(courses: readonly Course[], chain: ChainHealth, now: number): string | undefined {
-  const unseen = courses.find(({ stored }) => stored && !isObserved(stored))
+/** Returns what the next step has to wait for, or undefined if it can be made now. */
+function obstacle(states: readonly GroupRollout[], chain: ChainHealth, now: number): string | undefined {
+  const unseen = states.find(({ stored }) => stored && !isObserved(stored))
   if (unseen) return `the StatefulSet of group ${unseen.name} to be processed by its controller`
-  const made = courses.flatMap(({ rolling, updated }) => (rolling ? [...updated].map(madeAt) : []))
+  const made = states.flatMap(({ rolling, updated }) => (rolling ? [...updated].map(madeAt) : []))
   const began = Math.min(now, ...made)
-  for (const course of courses) {
-    const missing = missingNode(course, began)
+  for (const state of states) {
+    const missing = missingNode(state, began)
     if (missing !== undefined) return missing
   }
   if (chain.split !== undefined) return chain.split
@@ -139,11 +147,14 @@ function obstacle(courses: readonly Course[], chain: ChainHealth, now: number): 
   const stoodStill = Number.isFinite(chain.headAgeMs) && now - chain.headAgeMs < began - patience(chain)
   if (chain.still !== undefined && !stoodStill) return chain.still
   // Kubernetes drops fractions of a second.
-  const settled = Math.max(0, ...courses.flatMap(({ pods }) => pods.filter(isReady).map(readinessSince))) + 1_000
+  const settled = Math.max(0, ...states.flatMap(({ pods }) => pods.filter(isReady).map(readinessSince))) + 1_000
   return (chain.earlierAt ?? 0) < settled ? 'the height to advance since the last step' : undefined
 }
 
-function missingNode({ name, replicas, from, rolling, pods, updated }: Course, began: number): string | undefined {
+function missingNode(
+  { name, replicas, from, rolling, pods, updated }: GroupRollout,
+  began: number,
+): string | undefined {
   const byOrdinal = new Map(pods.map(pod => [ordinalOf(pod), pod]))
   const fresh = rolling ? updated : none
   for (let ordinal = replicas - 1; ordinal >= 0; ordinal--) {
@@ -158,19 +169,21 @@ function missingNode({ name, replicas, from, rolling, pods, updated }: Course, b
   return undefined
 }
 
-/** Pods that should have the wanted revision, have an older one and are not ready. They can be removed at once. */
-function leftBehind({ stored, from, pods, template, updated }: Course): Pod[] {
+/**
+ * Returns the unready pods that should have the wanted revision but have an older one. They can be removed immediately.
+ */
+function leftBehind({ stored, from, pods, template, updated }: GroupRollout): Pod[] {
   if (!isOf(template, stored) || !isObserved(stored) || partitionOf(stored) !== from) return []
   return pods
     .filter(pod => ordinalOf(pod) >= from && !updated.has(pod) && !isTerminating(pod) && !isReady(pod))
     .sort((a, b) => ordinalOf(b) - ordinalOf(a))
 }
 
-/** When a pod was last created or became ready. */
-const lastMove = (courses: readonly Course[]): number =>
+/** Returns when a pod was last created or became ready. */
+const lastMove = (states: readonly GroupRollout[]): number =>
   Math.max(
     0,
-    ...courses.flatMap(({ pods }) => pods.flatMap(pod => [madeAt(pod), isReady(pod) ? readinessSince(pod) : 0])),
+    ...states.flatMap(({ pods }) => pods.flatMap(pod => [madeAt(pod), isReady(pod) ? readinessSince(pod) : 0])),
   )
 
 const patience = ({ blockIntervalMs }: ChainHealth): number => Math.max(PATIENCE_MS, PATIENCE_BLOCKS * blockIntervalMs)

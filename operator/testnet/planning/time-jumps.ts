@@ -1,5 +1,5 @@
-// Keeps the jumps of a testnet's time in its ConfigMap, from which every new pod gets them (ADR 19). The runner gives them only to the
-// pods that exist, so the operator learns of them from the statuses of the nodes. Pure.
+// Keeps a testnet's jumps of the time in its ConfigMap, from which every new pod gets them (ADR 19). The runner sends a
+// jump only to the pods that exist, so the operator learns of it from the statuses of the nodes. Pure.
 
 import { PORTABLE_HOST_FILES } from '../../../api/configs/host-folder.ts'
 import { mergeJumps, timeJumpsSchema } from '../../../api/control/time-jumps.ts'

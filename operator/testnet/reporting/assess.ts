@@ -5,7 +5,7 @@ import type { JoinTime } from '../../../api/testnet/join-time.ts'
 import { followsChain, isService } from '../../../api/testnet/roles.ts'
 import { blockIntervalOf } from '../../../api/testnet/testnet.ts'
 import { intervalUnderLoadMs } from '../../../testnet/state/chain-terms.ts'
-import { groupObject, podOfNode } from '../../build/names.ts'
+import { groupObject, servingPodName } from '../../build/names.ts'
 import { TEMPLATE_ANNOTATION } from '../../build/revision.ts'
 import { isForeign } from '../../runtime/owner.ts'
 import { type Pod, resources, type StatefulSet } from '../../runtime/resource.ts'
@@ -21,14 +21,14 @@ export interface Assessment {
   readonly groups: readonly (RolloutGroup & { readonly ready: number; readonly isService: boolean })[]
   readonly answers: PollAnswers
   readonly health: ChainHealth
-  /** Nodes that should be ready and are not, by name. */
+  /** The names of the nodes that should be ready but are not. */
   readonly waiting: readonly string[]
   /** Groups that join later. Their nodes are not expected to run yet. */
   readonly awaited: ReadonlyMap<string, JoinTime>
   readonly blockIntervalMs: number
 }
 
-/** `now`: milliseconds since the epoch. */
+/** Returns the state of the testnet's groups and its chain. `now` is in milliseconds since the epoch. */
 export function assess(world: TestnetWorld, { groups, owner, expanded }: Blueprint, now: number): Assessment {
   const { testnet, stored, pods, rounds } = world
   const { name } = testnet.metadata
@@ -39,7 +39,7 @@ export function assess(world: TestnetWorld, { groups, owner, expanded }: Bluepri
   const expected = ({ name, nodes }: Blueprint['groups'][number]) => (spec.suspend || awaited.has(name) ? [] : nodes)
   const names = groups.flatMap(group => expected(group).map(node => node.name))
   const readyNodes = new Set(
-    groups.flatMap(expected).flatMap(node => (readyPods.has(podOfNode(name, node)) ? node.name : [])),
+    groups.flatMap(expected).flatMap(node => (readyPods.has(servingPodName(name, node)) ? node.name : [])),
   )
   for (const node of world.attachment?.unsettled ?? []) readyNodes.delete(node)
   const aside = new Set(groups.flatMap(group => (followsChain(group) ? [] : group.nodes.map(node => node.name))))

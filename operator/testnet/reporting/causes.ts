@@ -11,9 +11,9 @@ import { type CauseReason, causeReasons, type PodProblem, type PodView, quote } 
 
 export interface Cause {
   readonly reason: CauseReason
-  /** `Pod quickstart-miners-0: what is wrong. What fixes it.` */
+  /** The message has the form `Pod quickstart-miners-0: what is wrong. What fixes it.` */
   readonly message: string
-  /** Pods it concerns. */
+  /** How many pods have this cause. */
   readonly pods: number
 }
 
@@ -32,10 +32,10 @@ export interface CauseInput {
 const PLACED_WITHIN_MS = 5_000
 /** A machine receives the Secrets and ConfigMaps of a new pod within this time, even when it is busy. */
 const SYNCED_WITHIN_MS = 25_000
-/** All present causes, the most fundamental first. `now`: milliseconds since the epoch. */
+/** Returns all present causes, the most fundamental first. `now` is in milliseconds since the epoch. */
 export function causesOf(input: CauseInput, now: number): Cause[] {
   const ofPods = [...findingsByPod(input, now)].map(([pod, finding]) => ({ object: `Pod ${pod}`, pods: 1, finding }))
-  const findings: ObjectProblem[] = [...refused(input), ...notMade(input, now), ...ofPods]
+  const findings: ObjectProblem[] = [...refused(input), ...notCreated(input, now), ...ofPods]
   return causeReasons.flatMap(reason => {
     const same = findings.filter(({ finding }) => finding.reason === reason)
     const [first] = same
@@ -63,9 +63,12 @@ function refused({ refusals, testnet }: CauseInput): ObjectProblem[] {
   })
 }
 
-/** The objects of a group are called TESTNET-GROUP, with a dot before any suffix. */
+/**
+ * Returns the field of the Testnet behind a refused object. A group's objects are named TESTNET-GROUP, with a dot
+ * before any suffix.
+ */
 const placeOf = (testnet: ValidTestnet | undefined, kind: string, name: string, message: string): string | undefined =>
-  testnet && refusedPlace(testnet.spec, name.slice(testnet.metadata.name.length + 1).split('.')[0]!, kind, message)
+  testnet && refusedPlace(testnet.spec, name.slice(testnet.metadata.name.length + 1).replace(/\..*/, ''), kind, message)
 
 const noGatewayApi = (place = '`expose.httpRoute`'): PodProblem => ({
   reason: 'GatewayApiMissing',
@@ -73,7 +76,7 @@ const noGatewayApi = (place = '`expose.httpRoute`'): PodProblem => ({
   fix: `Install its definitions, or remove ${place}`,
 })
 
-function notMade(input: CauseInput, now: number): ObjectProblem[] {
+function notCreated(input: CauseInput, now: number): ObjectProblem[] {
   return input.statefulSets.flatMap(set => {
     const missing = missingPods(set, input)
     if (!missing) return []
@@ -83,7 +86,7 @@ function notMade(input: CauseInput, now: number): ObjectProblem[] {
   })
 }
 
-/** `message`: the API server's reason for refusing an object. `place`: the field that it is about, if that is known. */
+/** Explains the API server's refusal of an object. `place` is the field that the message is about, if that is known. */
 function refusal(message: string, place: string | undefined): PodProblem {
   if (/exceeded quota/i.test(message))
     return {
@@ -92,11 +95,12 @@ function refusal(message: string, place: string | undefined): PodProblem {
       fix: 'Raise the ResourceQuota of the namespace, or request less: a smaller count, smaller resources',
     }
   const fix =
-    fixes.find(([says]) => says.test(message))?.[1] ?? `Change ${place ?? 'the Testnet'}, or the policy that refuses it`
+    fixes.find(([pattern]) => pattern.test(message))?.[1] ??
+    `Change ${place ?? 'the Testnet'}, or the policy that refuses it`
   return { reason: 'AdmissionRefused', what: quote(message), fix }
 }
 
-const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
+const fixes: readonly (readonly [pattern: RegExp, fix: string])[] = [
   [/PodSecurity/, 'Let the namespace admit pods of the restricted profile'],
   [
     /updates to statefulset spec/,
@@ -105,7 +109,7 @@ const fixes: readonly (readonly [says: RegExp, fix: string])[] = [
   [/ cannot (create|patch|delete) resource /, 'Give the operator that permission: install the roles of its chart'],
 ]
 
-/** The problem of each pod that is not ready and has a known cause. */
+/** Returns the problem of each pod that is not ready and has a known cause, by the name of the pod. */
 export function findingsByPod(
   { testnet, pods, claims, warnings, lostMachines, rounds }: Omit<CauseInput, 'statefulSets' | 'refusals'>,
   now: number,
@@ -192,7 +196,7 @@ function volumeNotBound({ pod, claim, claimWarning, warning, now }: PodView): Po
     return {
       reason: 'VolumeNotBound',
       what: `a volume cannot be mounted: ${quote(mount)}`,
-      fix: mountFixes.find(([says]) => says.test(mount))![1],
+      fix: mountFixes.find(([pattern]) => pattern.test(mount))?.[1] ?? CHECK_VOLUME,
     }
   if (claim === undefined || claim.status?.phase === 'Bound') return undefined
   const unscheduled = unscheduledMessage(pod)
@@ -206,16 +210,19 @@ function volumeNotBound({ pod, claim, claimWarning, warning, now }: PodView): Po
   }
 }
 
-/** The machine has not received a Secret or ConfigMap yet. */
+/** Matches the warning of a machine that has not received a Secret or ConfigMap yet. */
 const isSyncing = /failed to sync \w+ cache|object ".*" not registered/
 
-const mountFixes: readonly (readonly [says: RegExp, fix: string])[] = [
+const mountFixes: readonly (readonly [pattern: RegExp, fix: string])[] = [
   [isSyncing, 'Check the connection between its machine and the API server'],
   [/(secret|configmap) ".*" not found/, 'The operator creates it again: check that nothing else deletes it'],
-  [/^/, "Check that the volume exists and can be attached to the pod's machine"],
 ]
+const CHECK_VOLUME = "Check that the volume exists and can be attached to the pod's machine"
 
-/** Volumes are mounted before the pod's network is made, and before a container starts, even if an earlier attempt failed. */
+/**
+ * Returns whether the volumes are mounted despite an earlier failure. They are once the pod has its network, or a
+ * container has started.
+ */
 function isMounted(pod: Pod): boolean {
   return (
     conditionOf(pod, 'PodReadyToStartContainers')?.status === 'True' ||
@@ -226,7 +233,7 @@ function isMounted(pod: Pod): boolean {
   )
 }
 
-/** Reasons of a waiting container whose volumes may not be mounted yet. */
+/** A container that waits for one of these reasons may not have its volumes yet. */
 const beforeMount: ReadonlySet<string> = new Set(['ContainerCreating', 'PodInitializing'])
 
 const unscheduledMessage = (pod: Pod): string | undefined => {
@@ -240,12 +247,12 @@ function unschedulable({ pod, now }: PodView): PodProblem | undefined {
   return {
     reason: 'Unschedulable',
     what: `no machine can run it: ${quote(message)}`,
-    fix: placementFixes.find(([says]) => says.test(message))?.[1] ?? MORE_ROOM,
+    fix: placementFixes.find(([pattern]) => pattern.test(message))?.[1] ?? MORE_ROOM,
   }
 }
 
 const MORE_ROOM = 'Add machines, or lower resources.requests or the count'
-const placementFixes: readonly (readonly [says: RegExp, fix: string])[] = [
+const placementFixes: readonly (readonly [pattern: RegExp, fix: string])[] = [
   [/Insufficient|Too many pods/, MORE_ROOM],
   [
     /unbound .*PersistentVolumeClaims/,

@@ -9,18 +9,21 @@ import { type PodProblem, type PodView, quote } from './pod-problem.ts'
 
 /** A node is ready within a second or two. A probe that fails for longer than this is reported. */
 const PROBE_PATIENCE_MS = 20_000
-/** What a node waits for is not worth showing before this time. */
+/** What a node waits for is shown only after this time, because a usual start takes less. */
 const USUAL_START_MS = 5_000
-/** A process that has run for this long is starting slowly, whatever ended the ones before it: a fault may have killed them. */
+/**
+ * A process that has run for this long counts as starting slowly, not as crashing. A fault may have killed the earlier
+ * ones.
+ */
 const RUNS_AGAIN_MS = 60_000
 
 interface ContainerView extends PodView {
   readonly container: ContainerStatus
-  /** The last option of kubectl that selects this container. */
+  /** The option that makes kubectl select this container. It is empty for the node's container. */
   readonly selection: string
 }
 
-/** The problem of the first container that has one, in the order in which they start. */
+/** Returns the problem of the first container that has one, in the order in which they start. */
 export function containerProblem(view: PodView): PodProblem | undefined {
   for (const container of containersOf(view.pod)) {
     if (container.ready) continue
@@ -73,28 +76,27 @@ const imageFixes: Readonly<Record<string, string>> = {
     "Correct spec.image or the group's, or name the registry's Secret in pod.imagePullSecrets. An image that was loaded into the machines may need pod.imagePullPolicy: IfNotPresent",
 }
 
-/** States of a container that is still starting. */
+/** A container that waits for one of these reasons is still starting. */
 const onItsWay = new Set(['ContainerCreating', 'PodInitializing', 'CrashLoopBackOff'])
 
 function cannotStart({ container, pod }: ContainerView): PodProblem | undefined {
   const { waiting } = container.state ?? {}
   if (!waiting?.reason || onItsWay.has(waiting.reason)) return undefined
   const message = waiting.message ?? 'no reason is given'
-  const isMissing = /not found|couldn't find key/.test(message)
-  return {
-    reason: 'CannotStart',
-    what: `${waiting.reason}: ${quote(message)}`,
-    fix: isMissing
-      ? `Create the missing object in namespace ${pod.metadata.namespace}`
-      : message.includes('runAsNonRoot') && pod.spec?.securityContext?.runAsUser === undefined
-        ? 'Set pod.securityContext.runAsUser, or runAsNonRoot: false where the namespace allows that'
-        : container.name === NODE_CONTAINER
-          ? 'Use an image that starts a Trellis node as a user other than root'
-          : `See \`kubectl describe pod ${pod.metadata.name}\``,
-  }
+  return { reason: 'CannotStart', what: `${waiting.reason}: ${quote(message)}`, fix: startFix(message, container, pod) }
 }
 
-/** How the process last ended; undefined when it never did or runs again. */
+/** Returns the advice for a container that the kubelet refuses to start with this message. */
+function startFix(message: string, container: ContainerStatus, pod: PodView['pod']): string {
+  if (/not found|couldn't find key/.test(message))
+    return `Create the missing object in namespace ${pod.metadata.namespace}`
+  if (message.includes('runAsNonRoot') && pod.spec?.securityContext?.runAsUser === undefined)
+    return 'Set pod.securityContext.runAsUser, or runAsNonRoot: false where the namespace allows that'
+  if (container.name === NODE_CONTAINER) return 'Use an image that starts a Trellis node as a user other than root'
+  return `See \`kubectl describe pod ${pod.metadata.name}\``
+}
+
+/** Returns how the process last ended, or undefined if it never did or runs again. */
 function lastEnd({ container: { state, lastState, restartCount }, now }: ContainerView) {
   if (state?.terminated) return { end: state.terminated, restartCount }
   if (now - Date.parse(state?.running?.startedAt ?? '') > RUNS_AGAIN_MS) return undefined
@@ -120,17 +122,17 @@ function crashLoop(view: ContainerView): PodProblem | undefined {
   if (!last) return undefined
   const { exitCode, signal, message } = last.end
   const how = signal ? `signal ${signal}` : `exit code ${exitCode}`
-  const said = lastWords(message?.trim().split('\n') ?? [])
+  const lastLine = lastWords(message?.trim().split('\n') ?? [])
   return {
     reason: 'CrashLoop',
-    what: `ends with ${how}, ${times(last.restartCount)}${said ? `; last log line: ${quote(said)}` : ''}`,
+    what: `ends with ${how}, ${times(last.restartCount)}${lastLine ? `; last log line: ${quote(lastLine)}` : ''}`,
     fix: `See \`kubectl logs -p ${pod.metadata.name}${selection}\``,
   }
 }
 
 const times = (restarts: number): string => (restarts === 1 ? 'restarted once' : `restarted ${restarts} times`)
 
-/** Returns what the node or its supervisor reports while their container runs. */
+/** Returns the problem that the node or its node supervisor reports while their container runs. */
 function cannotWork({
   container,
   pod,

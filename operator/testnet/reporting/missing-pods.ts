@@ -6,7 +6,7 @@ import { eventTime } from '../observing/event-time.ts'
 import { isTerminating, madeAt, podsOf } from '../observing/pods.ts'
 import type { TestnetWorld } from '../world.ts'
 
-/** When the operator last made the controller try again. */
+/** This annotation says when the operator last made the controller try again. */
 const RETRY_ANNOTATION = 'trellis.dev/retried-at'
 const RETRY_EVERY_MS = 15_000
 /** The controller has tried and written its warning within this time. */
@@ -18,7 +18,7 @@ export interface MissingPods {
   readonly failure: Event
 }
 
-/** Undefined when no pod is missing, or not because its creation failed. */
+/** Returns how many pods could not be created, and why. Returns undefined if no pod is missing for that reason. */
 export function missingPods(
   set: StatefulSet,
   { pods, warnings }: Pick<TestnetWorld, 'pods' | 'warnings'>,
@@ -39,17 +39,26 @@ export function missingPods(
 
 const retriedAt = ({ metadata }: StatefulSet): number => Date.parse(metadata.annotations?.[RETRY_ANNOTATION] ?? '') || 0
 
-/** At first the controller itself tries often enough. `now`: milliseconds since the epoch. */
+/**
+ * Returns whether to make the controller try again. A new StatefulSet needs no help, because the backoff is still
+ * short. `now` is in milliseconds since the epoch.
+ */
 export const isRetryDue = (set: StatefulSet, world: Pick<TestnetWorld, 'pods' | 'warnings'>, now: number): boolean =>
   Math.abs(now - Math.max(retriedAt(set), madeAt(set))) >= RETRY_EVERY_MS && missingPods(set, world) !== undefined
 
-/** The same object with a new annotation, which does not count as a difference from the wanted one. */
-export const withRetry = ({ resource, object }: WantedObject, now: number): WantedObject => {
+/**
+ * Returns the object with a new annotation, which makes the controller try again. The annotation does not count as a
+ * difference from the wanted object.
+ */
+export const withRetryAnnotation = ({ resource, object }: WantedObject, now: number): WantedObject => {
   const annotations = { ...object.metadata.annotations, [RETRY_ANNOTATION]: new Date(now).toISOString() }
   return { resource, object: { ...object, metadata: { ...object.metadata, annotations } } }
 }
 
-/** The warning's text. Kubernetes limits the number of warnings; without a new one the amounts in the last may be outdated. */
+/**
+ * Returns the text of the warning. Kubernetes limits the number of warnings, so the amounts of a quota are left out if
+ * the last retry has caused no new one.
+ */
 export function failureText(set: StatefulSet, { failure }: MissingPods, now: number): string {
   const isOutdated =
     retriedAt(set) - eventTime(failure) > ANSWERED_WITHIN_MS && now - retriedAt(set) > ANSWERED_WITHIN_MS

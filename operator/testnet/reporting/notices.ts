@@ -5,12 +5,15 @@ import { listed } from '../../../foundation/text/listed.ts'
 import { EXPERIMENT_RUNNING } from '../planning/experiment-hold.ts'
 import type { Notice } from '../world.ts'
 
-/** Part of every start and every change, so not worth a warning. */
+/** These reasons are part of every start and every change, so they are not worth a warning. */
 const ordinary: ReadonlySet<string> = new Set(['Starting', 'RollingOut', 'Suspended', EXPERIMENT_RUNNING])
-/** Conditions whose changes become events. */
+/** A change of one of these conditions becomes an event. */
 const reportedConditions: readonly TestnetCondition[] = ['Provisioned', 'Converged', 'Finalizing']
 
-/** The events for the change from one status to the next. `joinedAfterGenesis`: nodes that the genesis does not contain. */
+/**
+ * Returns the events for the change from one status to the next. `joinedAfterGenesis` names the nodes that the genesis
+ * does not contain.
+ */
 export function transitions(
   before: TestnetStatus | undefined,
   after: TestnetStatus,

@@ -1,8 +1,8 @@
-// Why a pod is not ready, and what the checks that find out know of it.
+// The types that describe why a pod is not ready, and what the checks in causes.ts know about it.
 import type { PodTrouble } from '../../../api/cluster/pod-supervisor.ts'
 import type { PersistentVolumeClaim, Pod } from '../../runtime/resource.ts'
 
-/** The most fundamental first. Of several causes the first one is reported in full. */
+/** The reasons are ordered with the most fundamental first. Of several causes, only the first is reported in full. */
 export const causeReasons = [
   'AdmissionRefused',
   'QuotaExceeded',
@@ -32,13 +32,15 @@ export interface PodView {
   /** The claim of its volume, and the newest warning about it. */
   readonly claim: PersistentVolumeClaim | undefined
   readonly claimWarning: string | undefined
-  /** The newest warning about the pod, or about one container, with one of these reasons and a matching text. */
+  /**
+   * Returns the newest warning about the pod, or about one container, with one of these reasons and a matching text.
+   */
   readonly warning: (reasons: readonly string[], like?: RegExp, container?: string) => string | undefined
-  /** Why its client does not work, by its last answer. */
+  /** Why the pod's client does not work, according to its last answer. */
   readonly problem: string | undefined
-  /** Why it is not ready, by its supervisor. */
+  /** Why the pod is not ready, according to its node supervisor. */
   readonly trouble: PodTrouble | undefined
-  /** Whether the way to read its client has a mistake, by its last answer. */
+  /** Whether the last answer says that the Testnet describes the client's API wrongly. */
   readonly hasMistake: boolean
   /** Whether another pod does not run yet. A client may give no answer without its peers. */
   readonly lacksPeers: boolean
@@ -47,7 +49,7 @@ export interface PodView {
   readonly now: number
 }
 
-/** Characters that are quoted of a text by the cluster. */
+/** At most this many characters are quoted from a message of the cluster. */
 const MAX_QUOTE = 320
 
 /** Returns the text in one line, without a full stop. A long one loses its middle, because a wrapped error ends with its cause. */

@@ -1,6 +1,8 @@
 // Decides whether a Testnet is done, in progress or stalled. A stall fails a release at once, while a missed one only costs
 // the release's timeout, so a problem stalls only if it needs a person and has outlasted Kubernetes' own retries. Pure.
+
 import type { Condition } from '../../../api/cluster/conditions.ts'
+import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { type ObjectProgress, progressCondition, progressConditions } from '../../runtime/progress.ts'
 import { EXPERIMENT_RUNNING } from '../planning/experiment-hold.ts'
@@ -14,7 +16,7 @@ import type { Cause } from './causes.ts'
 const patienceMs: Readonly<Record<string, number>> = {
   Invalid: 0,
   TooLarge: 0,
-  // The objects of a deleted Testnet of the same name are gone by then.
+  // The objects of a deleted Testnet of the same name are gone after this time.
   NameTaken: 30_000,
   // Refused objects are retried within 20 s, and a webhook or a service account may be just about to appear.
   AdmissionRefused: 30_000,
@@ -22,9 +24,9 @@ const patienceMs: Readonly<Record<string, number>> = {
   NotOptedIn: 30_000,
   TestnetMissing: 30_000,
   WrongSelection: 30_000,
-  // The kubelet has tried three times. A slow pull is no problem of this kind.
+  // The kubelet has tried three times by then. A pull that is merely slow does not have this reason.
   ImagePull: 60_000,
-  // The kubelet has tried four times.
+  // The kubelet has tried four times by then.
   CannotStart: 120_000,
   OOMKilled: 120_000,
   CrashLoop: 120_000,
@@ -43,9 +45,9 @@ export interface ProgressInput {
   /** The conditions that `testnetConditions` names, as they are now. */
   readonly conditions: readonly Condition[]
   readonly causes?: readonly Cause[]
-  /** Name of the experiment that runs on it. */
+  /** The name of the experiment that runs on the testnet. */
   readonly experiment?: string | undefined
-  /** Its pods, including those that are terminating. */
+  /** The number of its pods, including those that are terminating. */
   readonly pods?: number
   readonly readyNodes?: number
   readonly blockIntervalMs?: number
@@ -62,10 +64,16 @@ export function withProgress(facts: ProgressInput, now: number): Condition[] {
   ]
 }
 
-/** `since`: when the state began with this reason. It is stored in the condition, and is the only clock of a problem. */
+/**
+ * Returns the testnet's progress. `since` is when the state began with this reason. It is stored in the condition, and
+ * is the only record of how long a problem has lasted.
+ */
 function testnetProgress(facts: ProgressInput, now: number): ObjectProgress & { readonly since: number } {
   const { testnet, conditions, causes = [], experiment, pods = 0, readyNodes = 0, blockIntervalMs = 0 } = facts
-  const ready = conditions.find(({ type }) => type === 'Ready')!
+  const ready = required(
+    conditions.find(({ type }) => type === 'Ready'),
+    'the condition Ready',
+  )
   // A new spec, or one more ready node, restarts the clock.
   const hasAdvanced = readyNodes > (testnet.status?.nodes?.ready ?? 0)
   const before = hasAdvanced ? undefined : progressCondition(testnet.status?.conditions, testnet.metadata.generation)
@@ -75,7 +83,7 @@ function testnetProgress(facts: ProgressInput, now: number): ObjectProgress & { 
   }
 
   if (ready.status === 'True') return inState('Done', ready)
-  // Crashes and forks are what an experiment is for.
+  // A testnet never stalls during an experiment, because crashes and forks are what an experiment is for.
   if (experiment !== undefined)
     return inState('Reconciling', {
       reason: EXPERIMENT_RUNNING,
@@ -91,7 +99,7 @@ function testnetProgress(facts: ProgressInput, now: number): ObjectProgress & { 
   if (!problem) return inState('Reconciling', ready)
   const waiting = inState('Reconciling', problem)
   const limitMs = Math.max(
-    patienceMs[problem.reason]!,
+    required(patienceMs[problem.reason], 'the patience for', problem.reason),
     problem.reason === 'HeadsDiffer' ? FORK_BLOCKS * blockIntervalMs : 0,
   )
   const wasStalled = before?.type === 'Stalled' && before.reason === problem.reason

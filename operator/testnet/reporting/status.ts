@@ -6,7 +6,9 @@ import { greatestOf } from '../../../testnet/state/convergence.ts'
 import { followers, statusHeadGroups } from '../../../testnet/state/head-groups.ts'
 import { digest } from '../../runtime/drift.ts'
 
-/** Least time between two writes that change only heights: with few testnets, with many, and what each one adds. */
+/**
+ * Writes that change only heights are `perTestnet` apart for each served testnet, within the bounds `min` and `max`.
+ */
 const HEIGHTS_EVERY_MS = { min: 5_000, max: 30_000, perTestnet: 500 } as const
 /** While a network starts, the number of ready nodes is written when it changed by this share of all, or after this time. */
 const READY_SHARE = 0.1
@@ -22,10 +24,11 @@ export interface StatusParts {
   readonly members?: TestnetStatus['members']
   /** The statuses of the nodes that answered in the latest round; undefined before the first round of this process. */
   readonly answered: readonly NodeStatus[] | undefined
-  /** The stored status, whose heights are kept until then. */
+  /** The stored status, whose heights are kept until the first round is over. */
   readonly previous?: TestnetStatus | undefined
 }
 
+/** Returns the status of a Testnet. `worthWriting` decides whether it is written. */
 export function testnetStatus(parts: StatusParts): TestnetStatus {
   const { generation, stack, specDigest, conditions, groups, members, answered, previous } = parts
   const { desired, ready } = parts.nodes
@@ -50,7 +53,7 @@ const chainOf = ({ height, finalizedHeight, heads, headCount }: TestnetStatus): 
   headCount,
 })
 
-/** Without answers it has no heights. */
+/** Returns the heights and heads of the chain. Without answers there are no heights. */
 function chainStatus(answered: readonly NodeStatus[]): ChainStatus {
   const heads = statusHeadGroups(answered)
   const heights = followers(answered).map(({ head }) => head.height)
@@ -59,7 +62,7 @@ function chainStatus(answered: readonly NodeStatus[]): ChainStatus {
       height: { min: -(greatestOf(heights, height => -height) ?? 0), max: greatestOf(heights, height => height) ?? 0 },
       finalizedHeight: greatestOf(answered, ({ finalized }) => finalized.height) ?? 0,
     }),
-    // The largest first, because the list is cut.
+    // The heads with the most members come first, because the list is cut.
     heads: heads
       .map(({ hash, height, members }) => ({ hash, height, members: members.length }))
       .sort((a, b) => b.members - a.members || b.height - a.height)
@@ -71,8 +74,9 @@ function chainStatus(answered: readonly NodeStatus[]): ChainStatus {
 export type WriteTiming = 'now' | 'never' | { readonly afterMs: number }
 
 /**
- * Whether to write `after`. `sinceMs`: time since this process last wrote the status; infinite when it never did. `testnets`: how
- * many this operator serves. The more there are, the less often each gets new heights, to spare the API server.
+ * Returns when to write `after`. `sinceMs` is the time since this process last wrote the status, and is infinite if it
+ * never did. `testnets` is how many this operator serves. The more there are, the less often each gets new heights, to
+ * spare the API server.
  */
 export function worthWriting(
   before: TestnetStatus | undefined,
@@ -91,11 +95,11 @@ export function worthWriting(
   }
   const { min, max, perTestnet } = HEIGHTS_EVERY_MS
   const everyMs = Math.min(Math.max(min, testnets * perTestnet), was === is ? max : READY_EVERY_MS)
-  // Negative when the clock was set back.
+  // `sinceMs` is negative if the clock was set back.
   return sinceMs >= everyMs || sinceMs < 0 ? 'now' : { afterMs: everyMs - sinceMs }
 }
 
-/** The fields that people and tools act on, whose changes are written at once. */
+/** Returns the fields that people and tools act on, whose changes are written immediately. */
 function matters({
   observedGeneration,
   specDigest,

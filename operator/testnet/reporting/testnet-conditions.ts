@@ -1,5 +1,5 @@
-// The conditions of a Testnet as they are stored in its status. What holds has a message without numbers, so that a healthy
-// network causes no writes.
+// Builds the conditions in the status of a Testnet. A true condition has a message without changing numbers, so that a
+// healthy network causes no writes.
 
 import type { Condition, TestnetCondition } from '../../../api/cluster/conditions.ts'
 import { pluralIs } from '../../../foundation/text/format.ts'
@@ -24,13 +24,13 @@ export interface Provision {
   readonly blocked: Pick<ConditionContent, 'reason' | 'message'> | undefined
   readonly causes: readonly Cause[]
   readonly rollout: RolloutProgress | undefined
-  /** The wanted pods, with those of services. */
+  /** The number of wanted pods, including those of services. */
   readonly pods: number
   readonly desired: number
   readonly ready: number
-  /** Names of nodes and services that are not ready. */
+  /** The names of the nodes and services that are not ready. */
   readonly waiting: readonly string[]
-  /** About nodes that joined after the genesis and groups that join later; may be empty. */
+  /** A note about nodes that joined after the genesis and groups that join later. It may be empty. */
   readonly remark: string
 }
 
@@ -39,7 +39,7 @@ const MAX_LISTED = 3
 const no = (reason: string, message: string): ConditionContent => ({ status: 'False', reason, message })
 const yes = (reason: string, message: string): ConditionContent => ({ status: 'True', reason, message })
 
-/** Whether every object is applied and every pod has the wanted revision and is ready. */
+/** Returns the condition `Provisioned`: every object is applied, and every pod has the wanted revision and is ready. */
 export function provisioned(of: Provision): ConditionContent {
   const { hold, suspended, blocked, causes, rollout, pods, desired, ready, waiting, remark } = of
   if (blocked) return no(blocked.reason, blocked.message)
@@ -50,7 +50,7 @@ export function provisioned(of: Provision): ConditionContent {
     return cause?.reason === 'AdmissionRefused' || cause?.reason === 'QuotaExceeded'
       ? no(cause.reason, trouble ?? '')
       : no('Suspended', suspension(of))
-  // An object is refused. If that is a StatefulSet, its rollout never begins.
+  // A cause without pods is a refused object. If that is a StatefulSet, its rollout never begins.
   if (cause?.pods === 0) return no(cause.reason, trouble ?? '')
   if (rollout) {
     const progress = `${rollout.updated} of ${rollout.total} nodes have the new revision`
@@ -64,13 +64,13 @@ export function provisioned(of: Provision): ConditionContent {
   }
   if (cause) return no(cause.reason, trouble ?? '')
   if (waiting.length > 0)
-    return no('Starting', `${ready} of ${pluralIs(desired, 'node')} ready, waiting for ${some(waiting)}`)
+    return no('Starting', `${ready} of ${pluralIs(desired, 'node')} ready, waiting for ${listFirstFew(waiting)}`)
   return yes('AllReady', `${pluralIs(desired, 'node')} ready${remark && `; ${remark}`}`)
 }
 
 function holdText({ experiment, until, changes }: NonNullable<Provision['hold']>): string {
   const end = new Date(until).toISOString()
-  return `${some(changes)}: waits until experiment ${experiment} is over, at ${end} at the latest. To change the testnet now, abort the experiment: \`kubectl trellis chaos abort ${experiment}\``
+  return `${listFirstFew(changes)}: waits until experiment ${experiment} is over, at ${end} at the latest. To change the testnet now, abort the experiment: \`kubectl trellis chaos abort ${experiment}\``
 }
 
 const PAUSE_ADVICE = 'It continues by itself; to roll out without waiting, suspend the testnet and resume it'
@@ -83,7 +83,9 @@ function causeText({ message, pods }: Cause, others: readonly Cause[], desired: 
 function suspension({ withoutStorage, isAttached }: Provision): string {
   if (isAttached) return 'no observer runs, and the selected pods are left alone'
   const lost =
-    withoutStorage.length === 0 ? '' : `; ${some(withoutStorage)} will start without data, because it has no storage`
+    withoutStorage.length === 0
+      ? ''
+      : `; ${listFirstFew(withoutStorage)} will start without data, because it has no storage`
   return `no node runs, and stored data is kept${lost}`
 }
 
@@ -97,23 +99,20 @@ export interface ConditionInput {
   readonly now: number
 }
 
-/** All of them, in the order in which a network comes up. `Ready` repeats the first that does not hold. */
+/** Returns all conditions, in the order in which a network comes up. `Ready` repeats the first one that is not true. */
 export function assessConditions(input: ConditionInput): Condition[] {
   const { provision, answers, terms, previous, generation, now } = input
   const before = (type: TestnetCondition) => previous.find(condition => condition.type === type)
   const network = networkConditions(answers, terms, type => before(type)?.status === 'True')
+  const contentOf = ({ name, holds, code, reason }: (typeof network)[number]): ConditionContent => {
+    if (provision.suspended) return no('Suspended', provision.isAttached ? 'no observer runs' : 'no node runs')
+    if (!answers.asked) return unchanged(before(name))
+    if (holds) return yes(code, steadyMessages[name] ?? reason)
+    return no(code, code === 'NodesAlone' ? `${reason}${connectionFix(answers.present)}` : reason)
+  }
   const parts = [
     { type: 'Provisioned' as const, ...provisioned(provision) },
-    ...network.map(({ name, holds, code, reason }) => ({
-      type: name,
-      ...(provision.suspended
-        ? no('Suspended', provision.isAttached ? 'no observer runs' : 'no node runs')
-        : !answers.asked
-          ? unchanged(before(name))
-          : holds
-            ? yes(code, steadyMessages[name] ?? reason)
-            : no(code, code === 'NodesAlone' ? `${reason}${connectionFix(answers.present)}` : reason)),
-    })),
+    ...network.map(condition => ({ type: condition.name, ...contentOf(condition) })),
   ]
   const missing = parts.find(({ status }) => status !== 'True')
   const { code, reason } = healthy(terms)
@@ -126,13 +125,13 @@ const steadyMessages: Partial<Record<TestnetCondition, string>> = {
   Finalizing: 'finality keeps up with the chain',
 }
 
-/** Returns the condition before the first round of requests of this process. */
+/** Returns what a condition says until this process has finished its first poll round. */
 function unchanged(before: Condition | undefined): ConditionContent {
   if (before && before.reason !== 'Suspended') return before
   return { status: 'Unknown', reason: 'NotAsked', message: 'no node has been polled yet' }
 }
 
-function some(names: readonly string[]): string {
+function listFirstFew(names: readonly string[]): string {
   const rest = names.length - MAX_LISTED
   return `${names.slice(0, MAX_LISTED).join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`
 }

@@ -1,6 +1,8 @@
 {{- $name := printf "%s-test" (include "trellis.fullname" .) }}
 {{- $namespace := .Values.watch.namespaces | first | default .Release.Namespace }}
-{{- /* Without the operator's selector labels, so that its Service does not select the test. */}}
+{{- /*
+The test's labels leave out the operator's selector labels, so that the operator's Service does not select the test.
+*/}}
 {{- define "trellis.testLabels" -}}
 app.kubernetes.io/name: trellis-test
 {{ include "trellis.commonLabels" . }}

@@ -1,4 +1,5 @@
-// Keeps one `KernelLinks` for each pod of this machine that a runner has named, and remembers what the API server has confirmed.
+// Keeps the kernel links (`KernelLinks`) of each pod on this machine that a runner has named. It also remembers which
+// callers and pods the API server has confirmed.
 
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { isIPv4 } from 'node:net'
@@ -23,56 +24,57 @@ import { openPodNetwork, type PodNetwork } from './pod-network.ts'
 /** A caller that changes rules is checked again after this time. */
 const CONFIRMED_FOR_MS = 20_000
 const MAX_CALLERS = 1_024
-/** Checks of tokens at the same time. Anybody who reaches the port can cause one. */
+/** At most this many tokens are checked at a time, because anybody who reaches the port can cause a check. */
 const MAX_CHECKS = 32
-/** A kubelet runs 110 pods by default. */
+/** At most this many pods are served. A kubelet runs 110 by default. */
 const MAX_PODS = 1_024
 const SWEEP_EVERY_MS = 5_000
 const DRAIN_POLL_MS = 100
 const CONFIRM_WITHIN_MS = 500
-/** Ends the name of the file by which the next agent finds a pod. */
+/** The suffix of the file that stores a `PodPlace`, from which the next net agent finds the pod. */
 const PLACE = '.place'
-/** A state file without an agent is of no use when all its leases have ended. */
+/** An unused state file is deleted after this time, by which all its leases have ended. */
 const STATE_LASTS_MS = 2 * DEFAULT_MAX_LEASE_MS
 
+/** What the net agent must know to serve a pod. It is stored in a file, so that a successor can take the pod over. */
 interface PodPlace extends PodReference, Pick<ServedPod, 'testnet' | 'until'> {
   readonly address: string
-  /** Whether its Testnet has made it, and not selected it. */
+  /** True if the Testnet has made the pod, and false if it only selects the pod. */
   readonly isOwned: boolean
   readonly labels: Readonly<Record<'namespace' | 'testnet' | 'group' | 'node', string>>
 }
 
 interface ServedPod {
-  readonly agent: KernelLinks
+  readonly links: KernelLinks
   readonly network: PodNetwork
   readonly delays: PodDelays | undefined
   /** The uid of its Testnet. */
   readonly testnet: string
-  /** The latest end of the runs that have named it. */
+  /** The latest end of the runs that have named the pod, in milliseconds since the epoch. */
   until: number
-  /** For a selected pod: the run that may change it, and the time of the last request. */
+  /** Only a selected pod has these two fields: the run that may change it, and the time of the last request. */
   confirmedRun?: string | undefined
   usedAt?: number
 }
 
-export interface PodAgentsParts {
+export interface ServedPodsParts {
   readonly admission: Pick<AgentAdmission, 'callerOf' | 'targetOf'>
-  /** Outlasts the agent's process and pod. */
+  /** This folder outlasts the process and the pod of the net agent. */
   readonly stateFolder: string
   /** The path of the program that freezes containers. */
   readonly nativeProgram: string
   readonly primitives: readonly Primitive[]
-  /** Present where it takes the place of netem. */
+  /** The delay line, which is present only where the kernel lacks netem. */
   readonly line: MachineLine | undefined
   readonly log: Log
 }
 
-export class PodAgents {
-  readonly #parts: PodAgentsParts
-  /** By token. */
+export class ServedPods {
+  readonly #parts: ServedPodsParts
+  /** The confirmed callers, by their token. */
   readonly #callers = new RecentMap<string, { readonly caller: AgentCaller; readonly at: number }>(MAX_CALLERS)
   readonly #checks = new Map<string, Promise<AgentCaller>>()
-  /** By uid. */
+  /** The served pods, by their uid. */
   readonly #served = new Map<string, ServedPod>()
   readonly #opening = new Map<string, Promise<ServedPod>>()
   readonly #signals: ContainerSignals
@@ -80,7 +82,7 @@ export class PodAgents {
   #trial: Promise<void> | undefined
   #isDraining = false
 
-  constructor(parts: PodAgentsParts) {
+  constructor(parts: ServedPodsParts) {
     this.#parts = parts
     this.#primitives = parts.primitives
     this.#signals = new ContainerSignals(parts.nativeProgram)
@@ -88,11 +90,11 @@ export class PodAgents {
     setInterval(sweep, SWEEP_EVERY_MS).unref()
   }
 
-  get agents(): KernelLinks[] {
-    return [...this.#served.values()].map(({ agent }) => agent)
+  get links(): KernelLinks[] {
+    return [...this.#served.values()].map(({ links }) => links)
   }
 
-  /** Takes over the pods of an agent that was killed, because their rules must go even if no runner calls. */
+  /** Takes over the pods of a net agent that was killed, because their rules must end even if no runner calls. */
   async recover(): Promise<void> {
     const { stateFolder, log } = this.#parts
     const takeOver = (name: string) =>
@@ -104,13 +106,14 @@ export class PodAgents {
   }
 
   /**
-   * Refuses new faults and renewals, waits until the leases that it has granted are over, and removes all that is left in the pods.
-   * No other agent may follow this one. A runner can still lift its faults meanwhile.
+   * Shuts down cleanly, because no other net agent may come after this one. It refuses new faults and renewals, waits
+   * until the granted leases are over, and removes everything that is left in the pods. A runner can still lift its
+   * faults in the meantime.
    */
   async drain(): Promise<void> {
     const { stateFolder } = this.#parts
     this.#isDraining = true
-    const isIdle = () => this.#opening.size === 0 && this.#signals.isIdle && this.agents.every(agent => agent.isIdle)
+    const isIdle = () => this.#opening.size === 0 && this.#signals.isIdle && this.links.every(links => links.isIdle)
     do await pause(DRAIN_POLL_MS)
     while (!isIdle())
     await Promise.all([...this.#served.keys()].map(uid => this.#release(uid)))
@@ -121,14 +124,14 @@ export class PodAgents {
     if (this.#isDraining) throw new HttpError('unavailable', 'the net agent is shutting down')
   }
 
-  /** Returns the agent of the pod, if the caller may use it. @throws HttpError, KernelRefused */
+  /** Returns the kernel links of the pod, if the caller may use them. @throws HttpError, KernelRefused */
   async admit({ token, pod, changes }: AgentRequest): Promise<AgentAdmitted> {
     const caller = await this.#callerOf(token, changes)
     const known = caller.testnets.map(({ uid }) => this.#current(pod.uid, uid)).find(Boolean)
     if (changes || !known) this.#refuseWhileDraining()
     const served = known ?? (await this.#open(await this.#placeOf(caller, pod)))
     served.until = Math.max(served.until, caller.notAfter)
-    const admitted = { agent: served.agent, run: caller.run, notAfter: caller.notAfter }
+    const admitted = { agent: served.links, run: caller.run, notAfter: caller.notAfter }
     const isSelected = caller.testnets.some(({ uid, selecting }) => uid === served.testnet && selecting.length > 0)
     if (!isSelected && !served.usedAt) return admitted
     served.usedAt = Date.now()
@@ -144,7 +147,7 @@ export class PodAgents {
     return { ...admitted, container }
   }
 
-  /** Tries the kernel again, because an administrator may have loaded a module. */
+  /** Tests the kernel's features again, because an administrator may have loaded a module. */
   retryPrimitives(): Promise<void> {
     this.#trial ??= tryPrimitives().then(primitives => {
       this.#primitives = primitives
@@ -153,12 +156,16 @@ export class PodAgents {
     return this.#trial
   }
 
-  /** A runner that was confirmed once may still lift its faults after its experiment was deleted, and renew them while the API server is away. */
+  /**
+   * Returns the runner that has this token, from the cache if possible. A runner that was confirmed once may still lift
+   * its faults after its experiment was deleted, and may renew them while the API server is unreachable.
+   */
   async #callerOf(token: string, changes: boolean): Promise<AgentCaller> {
     const known = this.#callers.get(token)
     if (known && known.caller.notAfter > Date.now()) {
       if (!changes || performance.now() - known.at < CONFIRMED_FOR_MS) return known.caller
-      // The request does not wait, because a slow API server must not let a lease expire. A refusal applies to the next one.
+      // The request does not wait for the check, because a slow API server must not let a lease expire. A refusal
+      // applies to the next request.
       void this.#check(token).catch(() => {})
       return known.caller
     }
@@ -182,13 +189,19 @@ export class PodAgents {
     })
   }
 
-  /** The machine and the testnet of a pod never change, so one check is enough for all runs on that testnet. */
+  /**
+   * Returns the pod if it is already served for this testnet. The machine and the testnet of a pod never change, so one
+   * check is enough for all runs on that testnet.
+   */
   #current(uid: string, testnet: string): ServedPod | undefined {
     const served = this.#served.get(uid)
     return served?.testnet === testnet && served.network.isCurrent() ? served : undefined
   }
 
-  /** Labels and the consent of a namespace can change. A slow API server must not let a lease expire, so its refusal may come late. */
+  /**
+   * Checks a selected pod again, because its labels and the consent of its namespace can change. A slow API server must
+   * not let a lease expire, so a run that was confirmed before waits only briefly.
+   */
   async #confirm(served: ServedPod, caller: AgentCaller, pod: PodReference): Promise<void> {
     const wasConfirmed = served.confirmedRun === caller.run
     const check = this.#parts.admission.targetOf(caller, pod).then(
@@ -240,7 +253,7 @@ export class PodAgents {
       if (isLeftOver) await delays?.close(true)
       const own = log.child({ namespace: labels.namespace, pod: name })
       try {
-        const agent = await KernelLinks.start({
+        const links = await KernelLinks.start({
           namespace: network.file,
           stateFile: join(stateFolder, uid),
           maxLeaseMs: DEFAULT_MAX_LEASE_MS,
@@ -249,7 +262,7 @@ export class PodAgents {
           labels,
           log: (message, fields) => own.warn(message, fields),
         })
-        const served = { agent, network, delays, testnet, until, ...(isLeftOver && !isOwned && { usedAt: Date.now() }) }
+        const served = { links, network, delays, testnet, until, ...(isLeftOver && !isOwned && { usedAt: Date.now() }) }
         this.#served.set(uid, served)
         own.info('serving a pod', { testnet: labels.testnet })
         return served
@@ -267,7 +280,7 @@ export class PodAgents {
     if (!served) return
     this.#served.delete(uid)
     // No tool may run after the descriptor is closed, because its number may then mean another pod.
-    await served.agent.stop()
+    await served.links.stop()
     await served.delays?.close()
     await toolsIn(served.network.file)('nft', ['-f', '-'], REMOVE_GATE).catch(error =>
       this.#parts.log.warn('could not remove the gate', { error: String(error) }),
@@ -276,10 +289,10 @@ export class PodAgents {
   }
 
   async #sweep(): Promise<void> {
-    for (const [uid, { agent, network, delays, until, usedAt = Infinity }] of this.#served) {
-      // The device of the delay line leaves a selected pod as soon as its last packets have arrived.
+    for (const [uid, { links, network, delays, until, usedAt = Infinity }] of this.#served) {
+      // The device of the delay line is removed from a selected pod as soon as its last packets have arrived.
       const lastUse = delays?.hasDevice ? Math.min(until, usedAt) : until
-      if (!network.isCurrent() || (agent.isIdle && Date.now() > lastUse + SWEEP_EVERY_MS)) await this.#release(uid)
+      if (!network.isCurrent() || (links.isIdle && Date.now() > lastUse + SWEEP_EVERY_MS)) await this.#release(uid)
     }
     for (const name of await readdir(this.#parts.stateFolder)) {
       const file = join(this.#parts.stateFolder, name)
