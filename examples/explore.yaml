@@ -13,5 +13,5 @@ spec:
   groups:
     - { name: boot, role: bootstrap }
     - { name: miner, role: miner, count: 4 }
-    # It runs only during a fault `twins`.
+    # A twin runs only during a `twins` fault.
     - { name: twin, role: twin, twinOf: miner }

@@ -9,7 +9,7 @@ spec:
   load: { rate: 50 }
   groups:
     - { name: boot, role: bootstrap }
-    # These must have the quorum, two thirds of the weight, without the late miner.
+    # These miners must have the quorum, which is two thirds of the weight, without the late miner.
     - { name: miner, role: miner, count: 4 }
     - { name: load, role: load }
     - { name: late, role: full, count: 2, joins: { height: 60 } }

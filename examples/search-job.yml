@@ -42,7 +42,7 @@ spec:
     spec:
       restartPolicy: Never
       serviceAccountName: search
-      # The search takes its testnets down in this time.
+      # The search needs this time to take its testnets down.
       terminationGracePeriodSeconds: 60
       securityContext: { runAsNonRoot: true, runAsUser: 65532, fsGroup: 65532, seccompProfile: { type: RuntimeDefault } }
       containers:

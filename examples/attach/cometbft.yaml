@@ -21,7 +21,7 @@ spec:
         exec:
           api: cometbft
           submit: { rpc: broadcast_tx_sync, params: { tx: "$base64encode($transaction & '=1')" }, id: hash, refused: code != 0 }
-      # Without these, experiments can only watch.
+      # Without these commands, an experiment can only watch the nodes.
       commands:
         kill: [./network.sh, kill, '{name}']
         stop: [./network.sh, stop, '{name}']

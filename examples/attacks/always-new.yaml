@@ -1,4 +1,4 @@
-# Attackers call every block that is offered to them new, and relay none.
+# Attackers claim that every block offered to them is new to them, and relay none.
 #   trellis chaos run examples/attacks/always-new.yaml --on examples/attacks/infected.yaml --simulated
 apiVersion: trellis.dev/v1alpha1
 kind: ChaosExperiment

@@ -13,7 +13,7 @@ spec:
       select: { roles: [validator], count: 1 }
       kill: { wipe: true }
   limits:
-    # The others have the quorum.
+    # The other validators still have the quorum.
     - { figure: producers, during: lost, atLeast: 2 }
   heal:
     within: 20s

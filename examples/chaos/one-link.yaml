@@ -10,7 +10,7 @@ spec:
   faults:
     - name: link
       duration: 20s
-      # The halves of two nodes are these two, and the other nodes keep all their links.
+      # With two targets, each half is one of them. All other nodes keep their links.
       select: { roles: [validator], count: 2 }
       partition: { shape: halves }
   limits:

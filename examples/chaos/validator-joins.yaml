@@ -16,7 +16,7 @@ spec:
       duration: 3s
       select: { roles: [validator], count: 1 }
       kill: {}
-    # A stage begins when the chain has healed, so the new validator has been seen at work.
+    # A stage begins only when the chain has healed, so by then the new validator has been seen to take part.
     - name: leaves
       stage: 2
       select: { roles: [full], count: 1, seed: newcomer }

@@ -39,5 +39,5 @@ spec:
             --rest.address, '{host}', --rest.port, '{port.api}', --rest.namespace, '*', --beaconNodes, 'http://{host}:{port.api}',
             --execution.urls, 'http://{host}:{port.engine}', --jwt-secret, jwt.hex, --chain.blsVerifyAllMainThread,
           ]
-          # It keeps the validators from signing twice.
+          # This database keeps the validators from signing twice.
           keep: [consensus/validator-db]

@@ -27,5 +27,5 @@ spec:
     - { name: cut, duration: 30s, select: { names: [validator-3] }, partition: { shape: isolate } }
   heal:
     within: 60s
-    # By default the jailing would be allowed, and now the run fails without it.
+    # By default a jailing is merely allowed. With this, the run fails unless it happens.
     validators: { leave: expected }

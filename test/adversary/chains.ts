@@ -1,4 +1,4 @@
-// The kinds of chain on which a story can run, and what each of them promises.
+// The kinds of chain on which a story (stories.ts) can run, and what each of them promises.
 import { type ChainPromises, isFinalByVotes, promisesOfProtocol } from '../../api/testnet/promises.ts'
 import type { Chance } from '../../foundation/math/chance.ts'
 import type { SimulatedClient } from './client.ts'
@@ -7,7 +7,7 @@ import { validatorKeyOf } from './testnet.ts'
 
 const { trellis, bitcoin, cometbft, exec } = promisesOfProtocol
 
-/** Named after how blocks come and how they become final. */
+/** Each kind is named after how its blocks are produced and how they become final. */
 export const chains = {
   'lottery-checkpoints': trellis,
   'lottery-none': bitcoin,
@@ -21,7 +21,7 @@ export const chains = {
 export type ChainKind = keyof typeof chains
 export const chainKinds = Object.keys(chains) as ChainKind[]
 
-/** Returns the story, which was drawn for the chain of this project, on another kind of chain. */
+/** Moves a story, which was drawn for the built-in chain, to another kind of chain. */
 export function onChain(story: Story, kind: ChainKind, chance: Chance): Story {
   const promises: ChainPromises = { ...chains[kind], ...story.promises }
   const { testnet, experiment } = story

@@ -1,4 +1,5 @@
-// How the sidecar of another client reports what happened: late, without the sender, and with whatever time the header has.
+// Simulates how the sidecar of another project's client reports events: late, without the sender, and with whatever
+// time the header has.
 import { type NodeEvent, UNKNOWN_SENDER } from '../../api/observing/observation.ts'
 
 export interface SimulatedClient {

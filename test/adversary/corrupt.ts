@@ -24,7 +24,7 @@ type Damage = (scene: Scene) => readonly Result[] | undefined
 const P = 'passed'
 const F = 'failed'
 const I = 'inconclusive'
-/** Block intervals without a block that cannot be chance. */
+/** This many block intervals without a block cannot be chance. */
 const LONG_BLOCKS = 20
 
 const samplesOf = ({ record, names }: Scene, from: number): Sample[] =>
@@ -143,7 +143,8 @@ const damages = {
       }
     return [P, I]
   },
-  // Blocks that it received before the cut are imported during it, and checkpoints finalized before it reported then.
+  // The node imports during the cut the blocks that it received before, and only then reports the checkpoints that were
+  // finalized before.
   'is slow when the cut begins': scene => {
     const injectedAt = scene.record.windows.find(({ sides }) => sides.length > 1)?.injectedAt
     if (!injectedAt) return undefined

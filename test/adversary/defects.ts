@@ -1,4 +1,5 @@
-// Stories of clients that break an invariant or stop doing part of their work, each with a twin that only looks like it.
+// Stories (stories.ts) of clients that break an invariant or stop doing part of their work. Each has a twin: a harmless
+// story that only looks similar, and that the judge must not fail.
 import { hasRotation } from '../../api/testnet/promises.ts'
 import type { Chance } from '../../foundation/math/chance.ts'
 import { hasWeakFault, isNearIdleFault } from './effect.ts'
@@ -15,7 +16,7 @@ import { includedAt, sendFew, simulatedSends } from './workload.ts'
 
 const survivals = ['blocks', 'finalized', 'nothing'] as const
 const setRules = ['forbidden', 'allowed', 'expected'] as const
-/** Blocks after the heal in which every transaction has plainly had its chance. */
+/** After this many blocks since the heal, every transaction has clearly had its chance. */
 const INCLUDING_BLOCKS = 25
 const HANG_PERIOD_MS = 6_000
 const STAKE_WITHIN_MS = 4_000
@@ -46,8 +47,8 @@ function crash(chance: Chance, isOfAll: boolean): Story {
 }
 
 /**
- * Stake without a node leaves the others a quorum also without the target of the fault, or only with it, or not at all. Where the
- * others have it, a chain that waits for the target is broken.
+ * A story in which some stake has no node. The validators then have a quorum even without the target of the fault, or
+ * only with it, or not at all. If they have one without the target, a chain that waits for the target is broken.
  */
 function silentStake(chance: Chance): Story {
   const share = chance.pick([0.02, 0.05, 0.2, 0.25, 0.4])
@@ -129,7 +130,7 @@ function servingOldBlocks(
   })
 }
 
-/** Freezes the last node for so long, so many times, every HANG_PERIOD_MS. */
+/** Freezes the last node `times` times for `ms`, once in every HANG_PERIOD_MS. */
 function hang(simulation: Simulation, ms: number, times: number): void {
   const { network, agenda, findings, machine } = simulation
   const node = network.nodes.at(-1)!
@@ -228,7 +229,7 @@ export const defects = {
   hangs: chance => {
     const ms = chance.is(0.6) ? chance.between(7_500, 12_000) : chance.between(200, 1_500)
     const acts = during(chance, ['inject', 'observe'], simulation => hang(simulation, ms, 1))
-    // In the faults it is one that no fault touches.
+    // If the node hangs during the faults, it is one that no fault touches.
     return acts?.inject ? aimedStory(chance, 25_000, { acts }) : story(chance, { acts })
   },
   // In the twin, they are too short to count.
@@ -315,7 +316,7 @@ export const defects = {
     ),
   'changes-validators': changeValidators,
   'has-silent-stake': silentStake,
-  // Also a target of a fault, whose restarts alone would not show it.
+  // The node may also be the target of a fault, in which case its restarts alone would not reveal the exit.
   exits: chance =>
     story(
       chance,

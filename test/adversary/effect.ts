@@ -1,4 +1,5 @@
-// Whether a fault took effect in the sense of docs/how-it-works/verdicts.md, according to the simulated injector.
+// Decides from the state of the simulated injector whether a fault took effect, as docs/how-it-works/verdicts.md
+// defines it.
 
 import type { FaultAction } from '../../chaos/faults/table.ts'
 import type { FaultWindow } from '../../chaos/journal/record.ts'
@@ -9,12 +10,12 @@ import type { SimulatedNetwork } from './network.ts'
 import { hasLightRole, type SimulatedNode } from './node.ts'
 import type { Simulation, TrueFinding } from './simulation.ts'
 
-/** Largest packet, bytes. */
+/** This is the size of the largest packet, in bytes. */
 const PACKET = 1_400
 /** A sample shows a block after this time. */
 const SEEN_MS = 2_000
 
-/** Why the fault had no effect, or possibly none; undefined when it certainly took effect. */
+/** Returns why the fault had no effect, or possibly had none. Returns undefined if it certainly took effect. */
 export function weakness(simulation: Simulation, window: FaultWindow): TrueFinding | undefined {
   const compiled = simulation.compiled.find(({ fault }) => fault.name === window.fault)!
   const { name } = compiled.fault
@@ -68,7 +69,10 @@ export function weakness(simulation: Simulation, window: FaultWindow): TrueFindi
 export const hasWeakFault = (simulation: Simulation): boolean =>
   simulation.record.windows.some(window => weakness(simulation, window))
 
-/** Whether the idle fault came in this time, or the nodes have had no block since. The record cannot show that it left them alone. */
+/**
+ * Returns whether the fault without effect (IDLE_FAULT) came in this time, or the nodes have had no block since it
+ * came. The record then cannot show that it left them alone.
+ */
 export function isNearIdleFault({ record, network }: Simulation, { from, to }: TimeSpan): boolean {
   const idle = record.windows.find(({ fault }) => fault === IDLE_FAULT)
   if (!idle || idle.plannedStart > to) return false
@@ -76,7 +80,7 @@ export function isNearIdleFault({ record, network }: Simulation, { from, to }: T
   return from < nextAt + SEEN_MS
 }
 
-/** Rounds in which a node must have answered to show its clock. */
+/** A node must have answered in this many rounds of samples to show its clock. */
 const ENOUGH_ROUNDS = 4
 
 function isSeen({ rounds }: Simulation, { targets, injectedAt, liftedAt }: FaultWindow): boolean {

@@ -42,8 +42,8 @@ const shaping =
   (chance, nodes) => ({ select: chance.is(0.5) ? {} : named(chance, nodes), action: action(chance) })
 
 /**
- * Without corruption: nodes see it as loss, because TCP retransmits corrupted packets. Without replacements: some restarts become
- * one.
+ * Corruption is not drawn, because TCP retransmits corrupted packets and nodes see it as loss. Replacements are not
+ * drawn either, because some restarts are turned into one.
  */
 const draws = {
   partition,
@@ -72,7 +72,7 @@ function drawFault(chance: Chance, nodes: readonly RunNode[], name: string, kind
     durationMs: chance.whole(4_000, 14_000),
     ...draws[drawn](chance, nodes),
   }
-  // Not drawn, so that earlier seeds keep their runs.
+  // This choice uses no random number, so that existing seeds keep their runs.
   if (fault.action.kind === 'kill' && fault.durationMs % 3 === 0)
     return { ...fault, action: { ...fault.action, wipe: true } }
   const { action, durationMs } = fault

@@ -1,4 +1,5 @@
-// The problems of a simulated network at the end of its run, as docs/how-it-works/verdicts.md defines them, and how well the record shows them.
+// Lists the true problems of a simulated network at the end of its run, as docs/how-it-works/verdicts.md defines them.
+// Each has a certainty, which says how well the record shows it: plain, true or maybe (README.md).
 import { hasRotation, isFinalByVotes } from '../../api/testnet/promises.ts'
 import { isNearIdleFault, weakness } from './effect.ts'
 import { conflictOf, healthOf } from './health.ts'
@@ -11,23 +12,23 @@ import { enoughForFinality, quorumWeight } from './testnet.ts'
 
 /** The order of events closer than this is uncertain, because rounds, clocks and faults are not more exact. */
 const CLOSE_MS = 1_500
-/** Block intervals after which a working network is healthy again. */
+/** A working network is healthy again after this many block intervals. */
 const PATIENCE = 40
-/** Problems that begin fewer block intervals before the end need not be visible. */
+/** A problem that begins fewer than this many block intervals before the end need not be visible. */
 const HIDDEN_BLOCKS = 8
-/** Longest normal fork of the last blocks, in block intervals. */
+/** A normal fork of the last blocks lasts at most this many block intervals. */
 const SPELL_BLOCKS = 5
-/** Nodes that are apart for less time, and then together again, are no reason for doubt. */
+/** Nodes that are apart for less than this time, and then together again, are no reason for doubt. */
 const RELAPSE_MS = 5_000
-/** Block intervals after which a problem cannot be chance. */
+/** A problem that lasts this many block intervals cannot be chance. */
 const PLAIN_BLOCKS = 12
-/** Minimum for short block intervals: a busy machine can delay a node for seconds. */
+/** A plain problem also lasts at least this long, because a busy machine can delay a node for seconds. */
 const PLAIN_MS = 7_000
 /** When the network becomes healthy this close to the deadline, the record may show it after the deadline. */
 const NEAR_DEADLINE_MS = 8_000
-/** Share of the blocks allowed for finality in which a healthy network almost certainly reaches it. */
+/** A healthy network almost certainly reaches finality within this share of the blocks that are allowed for it. */
 const NEARLY_ENOUGH = 0.75
-/** Below this probability of so few blocks, the verdict may doubt the chain. */
+/** If so few blocks have a lower probability than this, the verdict may doubt the chain. */
 const UNLUCKY = 0.02
 /** The defaults of `promises.blockWithin` and `promises.respondsWithin`. */
 const BLOCK_WITHIN_MS = 15_000
@@ -116,7 +117,10 @@ function* silences(simulation: Simulation): Generator<TrueFinding> {
   }
 }
 
-/** Long waits for a block in the faults that no fault explains, but a proposer that is never replaced, or a cut that the story made. */
+/**
+ * Yields the long waits for a block during the faults that no fault explains. Their cause is a proposer that is never
+ * replaced, or a cut that the story made.
+ */
 function* halts(simulation: Simulation): Generator<TrueFinding> {
   const { network, record, story, healedAt, enteredAt } = simulation
   const { waitsForProposer } = network.schedule
@@ -218,7 +222,9 @@ function newestOf({ network }: Simulation, at: number): SimulatedBlock {
   )
 }
 
-/** Chains that make fewer blocks for good, because they are slower or because validators make none. */
+/**
+ * Yields a finding if the chain makes fewer blocks for good, because it is slower or because some validators make none.
+ */
 function* pace({
   network,
   record,
@@ -251,7 +257,9 @@ function* pace({
     yield { says: 'broken', certainty: certainty === 'plain' ? 'true' : certainty, why: `${why}, without a baseline` }
 }
 
-/** For a network in which some nodes have not finalized a block produced since the heal. */
+/**
+ * Yields the findings for a network in which some nodes have not finalized a block that was produced since the heal.
+ */
 function* finality(
   { rounds, healedAt, disturbedAt, network, record, enteredAt }: Simulation,
   stays: boolean,
@@ -320,7 +328,10 @@ function lateness({ rounds, healedAt, record, network }: Simulation): TrueFindin
   return { says: 'broken', certainty, why: 'not one chain in time', miss: missUntil(spell.to) }
 }
 
-/** A problem that lasts for this many block intervals: short ones are hidden, long ones are plain. */
+/**
+ * Returns the finding for a problem that lasts this many block intervals. A short one may be hidden, and a long one is
+ * plain.
+ */
 function trouble(
   { rounds, record, healedAt }: Simulation,
   blocks: number,

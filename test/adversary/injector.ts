@@ -14,7 +14,7 @@ import type { Watcher } from './watcher.ts'
 
 /** What can go wrong with a fault. */
 export type Misfire =
-  /** The rows are missing at both ends of some links. */
+  /** The link rules are missing at both ends of some links. */
   | 'leaks'
   /** A node refuses the fault, which is then lifted at once. */
   | 'refused'
@@ -31,7 +31,7 @@ export interface InjectorParts {
   readonly processes: SimulatedProcesses
   readonly watcher: Watcher
   readonly record: RunRecord
-  /** Defect of the first fault. */
+  /** This is what goes wrong with the first fault, if anything. */
   readonly misfire: Misfire | undefined
 }
 
@@ -89,7 +89,7 @@ export class Injector {
       })
   }
 
-  /** For faults that nodes hold: link rows and clock skews. */
+  /** Applies a fault that the nodes themselves keep in force, which is a link rule or a clock skew. */
   #hold(compiled: CompiledFault, window: FaultWindow, over: () => void): void {
     const { agenda, chance, watcher, network } = this.#parts
     const { fault } = compiled
@@ -135,7 +135,10 @@ export class Injector {
     }
   }
 
-  /** Applies a node's row: cuts at both ends of a link, everything else at the sender. Returns the function that undoes it. */
+  /**
+   * Applies a node's link rule, and returns the function that undoes it. A cut acts at both ends of a link, and
+   * everything else at the sender.
+   */
   #shape(compiled: CompiledFault, node: SimulatedNode): () => void {
     const { network } = this.#parts
     const change = (sign: 1 | -1): void => {
@@ -184,7 +187,7 @@ export class Injector {
 const hasRow = (compiled: CompiledFault, { nodes }: SimulatedNetwork, { name }: SimulatedNode): boolean =>
   nodes.some(peer => !isOpen(linkUnder(compiled, name, peer.name)) || linkUnder(compiled, peer.name, name).drop)
 
-/** For partitions: groups of nodes that can reach each other, over any number of hops. */
+/** Returns the sides of a partition: the groups of nodes that can reach each other, over any number of hops. */
 function sidesOf(compiled: CompiledFault, nodes: readonly SimulatedNode[]): string[][] {
   if (compiled.fault.action.kind !== 'partition') return []
   const hears = (first: SimulatedNode): Set<SimulatedNode> => {

@@ -1,12 +1,16 @@
-// What a simulated network did that is wrong at any moment, even if it is healthy at the end, and whether the runner saw it.
+// Lists the invariants that a simulated network has broken at any moment, even if it is healthy at the end, and says
+// whether the runner saw it.
 import { hasRotation } from '../../api/testnet/promises.ts'
 import { isSimulatedAncestor, type SimulatedBlock } from './ledger.ts'
 import { totalWeight } from './schedule.ts'
 import type { Simulation, TrueFinding } from './simulation.ts'
 
-/** Turns without a block that are true and plain: the first ones may have come before the nodes had one head. */
+/**
+ * From the first number of missed turns on, the finding is true, and from the second it is plain. Fewer may have been
+ * missed before the nodes had one head.
+ */
 const MISSED_TURNS = [3, 8] as const
-/** The same for blocks without the signature of a validator. */
+/** These are the same two thresholds for blocks that lack a validator's signature. */
 const UNSIGNED_BLOCKS = [8, 20] as const
 /** A validator with this share of the weight has several turns in the longest observation. */
 const VISIBLE_SHARE = 1 / 16

@@ -8,20 +8,23 @@ import type { FinalityKind } from '../../api/testnet/promises.ts'
 export interface SimulatedBlock {
   readonly hash: string
   readonly height: number
-  /** As in statuses and events. Where the chain skips heights, that of `ref` is more than the number of blocks below it. */
+  /**
+   * This is the block as statuses and events name it. If the chain skips heights, its height here exceeds the number of
+   * blocks below it.
+   */
   readonly ref: BlockRef
   readonly parent: SimulatedBlock | null
   /** Index of the node that made it. */
   readonly producer: number
   readonly madeAt: number
-  /** By the clock of its producer, which a fault may skew. */
+  /** The time is that of the producer's clock, which a fault may skew. */
   readonly timestamp: number
   readonly transactions: number
-  /** On a chain whose validators can change. */
+  /** This is set only on a chain whose validators can change. */
   readonly validators?: ValidatorSet | undefined
   /** With instant finality, the keys of the validators whose signature it lacks. */
   readonly unsigned?: readonly string[] | undefined
-  /** Hashes from it down, at most 64; made by `recentOf`. */
+  /** These are the hashes of this block and its ancestors, at most 64. `recentOf` fills them in. */
   recent?: string[]
 }
 

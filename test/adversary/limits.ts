@@ -1,4 +1,4 @@
-// Adds a limit to an experiment after its run, for which the simulator knows whether it was kept.
+// After a run, adds a limit to its experiment. The simulator knows whether the run has kept that limit.
 
 import type { Limit } from '../../chaos/model/limits.ts'
 import { type Experiment, writtenName } from '../../chaos/model/values.ts'
@@ -33,7 +33,7 @@ const healDraws: Record<Exclude<keyof Heal, DrawnElsewhere> | 'reorgDepth' | 'ph
   },
 }
 
-/** Lateness can make a chain miss a limit on these. */
+/** A late machine can make a chain miss a limit on these figures. */
 const timeFigures: readonly Limit['figure'][] = [
   'finality',
   'lag',

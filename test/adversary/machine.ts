@@ -1,4 +1,5 @@
-// The machine of a simulated run: when it was late, and when the runner saw nothing.
+// Simulates the machine of a run: the spells in which it was too busy and its timers were late, and the times in which
+// the runner saw nothing.
 import { lateness } from '../../api/observing/observation.ts'
 import type { TimeSpan } from '../../chaos/model/network/connectivity.ts'
 import type { Agenda } from './agenda.ts'
@@ -55,7 +56,7 @@ export class Machine {
     return this.spells.reduce((sum, spell) => sum + spell.share * overlapMs(spell, time), 0)
   }
 
-  /** Returns the most of a time that a reader of the record may take for lost. */
+  /** Returns how much of a time span a reader of the record may at most consider lost. */
   doubtfulMs(time: TimeSpan): number {
     return [...this.spells, ...this.absences.map(absence => ({ ...absence, share: 1 }))].reduce(
       (sum, { from, to }) => sum + overlapMs({ from: from - 3_000, to: to + SHOWN_MS }, time),

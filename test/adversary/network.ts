@@ -60,7 +60,7 @@ export const IMPORT_MS = [1, 30] as const
 /** Share of the signatures that come too late for their block. */
 const LATE_SIGNATURES = 0.03
 const TURN_TIMEOUT_MS = [500, 3_000] as const
-/** A skewed clock is wrong by this much for each place of its node after the second. */
+/** A skewed clock is wrong by this much, times the number of places by which its node comes after the second one. */
 const SKEW_MS = 9_000
 const RETRANSMISSION_MS = [200, 900] as const
 
@@ -81,7 +81,7 @@ export class SimulatedNetwork {
   /** Delay and loss that faults add to each link, by from * nodes + to. */
   readonly #delays: Float64Array
   readonly #losses: Float64Array
-  /** Those of the next block, if they have changed. */
+  /** These are the validators of the next block, if they have changed. */
   #validators: ValidatorSet | undefined
   /** Runs when the next block has been made. */
   #afterBlock: (() => void) | undefined
@@ -175,12 +175,12 @@ export class SimulatedNetwork {
     }
   }
 
-  /** Nodes that it can be connected to. */
+  /** Returns the nodes to which this node can be connected. */
   neighboursOf(node: SimulatedNode): SimulatedNode[] {
     return this.#links[node.index]!.map(link => other(link, node))
   }
 
-  /** How many nodes it is connected to. */
+  /** Returns the number of nodes to which this node is connected. */
   peersOf(node: SimulatedNode): number {
     let count = 0
     for (const { connected } of this.#links[node.index]!) if (connected) count++

@@ -4,7 +4,7 @@ import type { SimulatedBlock, SimulatedLedger, SimulatedVote } from './ledger.ts
 
 export interface SimulatedNode extends RunNode {
   readonly index: number
-  /** A chain with changing validators can change it. */
+  /** The weight can change on a chain whose validators change. */
   weight: number
   ledger: SimulatedLedger
   process: 'running' | 'frozen' | 'down'

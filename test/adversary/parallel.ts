@@ -5,7 +5,7 @@ import { isMainThread, parentPort, Worker } from 'node:worker_threads'
 import type { ChainKind } from './chains.ts'
 import { kindOf, type Trial, type TrialKind, trial } from './trial.ts'
 
-/** Seeds in one job of a worker. */
+/** A worker gets this many seeds at a time. */
 const SLICE = 200
 
 interface SeedRange {

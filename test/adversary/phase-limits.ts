@@ -16,7 +16,7 @@ export interface SimulatedPhase {
 }
 
 interface Drawn {
-  /** Its figure is the key of the draw, unless it names another. */
+  /** The figure of the limit is the key of its draw, unless the limit names another. */
   readonly limit: Partial<Limit>
   /** How certain it is that the limit is broken; absent when it is kept. */
   readonly broken?: TrueFinding['certainty'] | undefined
@@ -31,20 +31,23 @@ const EDGE_MS = 1_000
 const SETTLE_MS = 1_500
 /** A block made so soon after the beginning of a cut may have been made before it. */
 const CLOSE_MS = 300
-/** Clocks of the nodes differ by less. */
+/** The clocks of the nodes differ by less than this. */
 const CLOCKS_MS = 50
 
 const widened = ({ from, to }: SimulatedPhase, ms: number): SimulatedPhase => ({ from: from - ms, to: to + ms })
 const isIn = ({ from, to }: SimulatedPhase, at: number): boolean => at >= from && at < to
 const secondsOf = ({ from, to }: SimulatedPhase): number => (to - from) / 1_000
 
-/** Returns the least and the most that a figure can be which grows with its phase. */
+/**
+ * Returns the least and the greatest possible value of a figure that grows with the length of its phase, whose edges
+ * are uncertain.
+ */
 const around = (phase: SimulatedPhase, figure: (phase: SimulatedPhase) => number, ms = EDGE_MS): [number, number] => [
   figure(widened(phase, -ms)),
   figure(widened(phase, ms)),
 ]
 
-/** The same for the rate of a count, a second. */
+/** Returns the least and the greatest possible rate of a count, per second. */
 function rateAround(phase: SimulatedPhase, count: (phase: SimulatedPhase) => number, ms = EDGE_MS): [number, number] {
   const [least, most] = around(phase, count, ms)
   return [least / secondsOf(widened(phase, ms)), most / secondsOf(widened(phase, -ms))]
@@ -56,14 +59,14 @@ function atMost({ chance }: Simulation, [least, most]: readonly [number, number]
   return isBroken ? ({ limit: { atMost: least - step }, broken: 'plain' } as const) : { limit: { atMost: most } }
 }
 
-/** The same for a limit on either side. */
+/** Draws a lower or an upper limit that is just kept or just broken. */
 function range(simulation: Simulation, [least, most]: readonly [number, number], step = 1) {
   if (simulation.chance.is(0.5)) return atMost(simulation, [least, most], step)
   const isBroken = simulation.chance.is(0.5)
   return isBroken ? ({ limit: { atLeast: most + step }, broken: 'plain' } as const) : { limit: { atLeast: least } }
 }
 
-/** For figures that chance can explain: a broken limit may be inconclusive then. */
+/** Weakens a draw for a figure that chance can explain, so that a broken limit may also be inconclusive. */
 const byChance = ({ limit, broken }: Drawn): Drawn => ({ limit, broken: broken && 'true' })
 
 const largestOfRounds =

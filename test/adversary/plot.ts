@@ -1,4 +1,5 @@
-// The parts from which stories are made: a testnet with an experiment, a moment, a node.
+// The parts from which stories (stories.ts) are made: a testnet with an experiment, a random moment, and a node to act
+// on.
 
 import type { ChainPromises } from '../../api/testnet/promises.ts'
 import type { FaultAction } from '../../chaos/faults/table.ts'
@@ -38,7 +39,7 @@ export function aimedStory(
   return { ...drawn, experiment: { ...drawn.experiment, faults: [fault] } }
 }
 
-/** At a random moment from the start of a phase on, if the run is not over by then. */
+/** Acts at a random moment after the start of one of the phases, unless the run is over by then. */
 export function during(chance: Chance, phases: readonly (keyof typeof mostMs)[], act: Intervention): Story['acts'] {
   const phase = chance.pick(phases)
   const afterMs = chance.between(0, mostMs[phase])
@@ -47,7 +48,7 @@ export function during(chance: Chance, phases: readonly (keyof typeof mostMs)[],
   }
 }
 
-/** The same for problems, which a healthy network does not have. */
+/** Does what `during` does, for an act that causes a problem which a healthy network would not have. */
 export const trouble = (chance: Chance, phases: readonly (keyof typeof mostMs)[], act: Intervention): Story['acts'] =>
   during(chance, phases, simulation => {
     simulation.disturbedAt = simulation.agenda.now

@@ -41,7 +41,9 @@ export class SimulatedProcesses {
     }
   }
 
-  /** The process that the fault ended or stopped; null when there was none. */
+  /**
+   * Applies a fault to the node. Returns the pid of the process that it ended or stopped, or null if there was none.
+   */
   hit(node: SimulatedNode, action: ProcessAction): number | null {
     const { kind } = action
     const pid = node.process === 'down' ? null : node.pid
@@ -84,7 +86,7 @@ export class SimulatedProcesses {
     if (how === 'down' && backAfterMs !== undefined) this.#agenda.after(backAfterMs, () => this.#startSoon(node))
   }
 
-  /** Another process takes its place, if it runs. */
+  /** Replaces the node's process with a new one, if the node runs. */
   replace(node: SimulatedNode): void {
     if (node.process !== 'running') return
     this.#end(node)

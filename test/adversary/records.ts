@@ -6,7 +6,7 @@ import { parseRunRecord } from '../../chaos/journal/record-file.ts'
 
 const folder = new URL('../fixtures/records/', import.meta.url)
 
-/** Each with a function that gives a copy to change. */
+/** Each entry has the name of a run, and a function that returns a copy of its record to change. */
 export const recordedRuns: readonly (readonly [name: string, copy: () => RunRecord])[] = readdirSync(folder)
   .sort()
   .map(file => {

@@ -20,13 +20,19 @@ import { nodesOf } from './testnet.ts'
 import { Watcher } from './watcher.ts'
 
 const SAMPLE_MS = 500
-/** The real runner samples a small testnet so often after the faults. Rounds cost time, so only a share of the runs does that. */
+/**
+ * The real runner samples a small testnet at this interval after the faults. Rounds cost time, so only some simulated
+ * runs do the same.
+ */
 const HEAL_SAMPLE_MS = 250
 const DENSE_RUNS = 0.1
-/** The real runner asks the judge so often. That takes most of the time of a seed, so only a share of the runs does the same. */
+/**
+ * The real runner asks the judge at this interval whether the run may end. That takes most of the time of a seed, so
+ * only some simulated runs do the same.
+ */
 const LOOK_MS = 500
 const EAGER_RUNS = 0.005
-/** The others wait between two looks for this many times the time since the faults. */
+/** The other runs wait between two questions for this multiple of the time since the faults. */
 const LOOK_BACKOFF = 1
 const PATIENT_MS = 2_000
 const IMPATIENT_MS = 800
@@ -196,7 +202,7 @@ export class SimulatedRun implements Simulation {
       this.#isStable(experiment.heal.samples, this.healedAt)
     ) {
       this.#enter('observe')
-      // No run that is well can end sooner.
+      // Even a healthy run cannot end sooner than this.
       if (!this.#isEager) this.#lookAt = agenda.now + observeMs(experiment, testnet)
     }
     if (agenda.now >= this.#lookAt) this.#look()

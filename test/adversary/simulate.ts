@@ -9,10 +9,10 @@ import type { Story } from './simulation.ts'
 
 export interface Play extends Pick<Story, 'acts'> {
   readonly seed: number
-  /** Of the validators `n-0`, `n-1` and so on; four equal ones by default. */
+  /** These are the weights of the validators `n-0`, `n-1` and so on. By default there are four equal ones. */
   readonly weights?: readonly number[]
   readonly blockIntervalMs?: number
-  /** From the start of the injection, for ten seconds at all nodes, unless they say otherwise. */
+  /** By default each fault begins at the start of the injection, lasts ten seconds, and hits all nodes. */
   readonly faults: readonly (Partial<ExperimentFault> & Pick<ExperimentFault, 'action'>)[]
   readonly heal?: Partial<Experiment['heal']>
   readonly limits?: Experiment['limits']

@@ -1,4 +1,4 @@
-// The parts of a simulated run that stories and the truth about them use.
+// The types that stories (stories.ts) and the computation of the true result (truth.ts) share.
 
 import type { ChainPromises } from '../../api/testnet/promises.ts'
 import type { PhaseName, RunRecord } from '../../chaos/journal/record.ts'
@@ -20,23 +20,23 @@ export type Intervention = (simulation: Simulation) => void
 export interface Story {
   readonly testnet: SimulatedTestnet
   readonly experiment: Experiment
-  /** Whether it makes sense on a kind of chain; on all when absent. */
+  /** Returns whether the story makes sense on a kind of chain. Without this function it fits all kinds. */
   readonly fits?: (promises: ChainPromises) => boolean
-  /** What its chain promises, unlike others of the kind. */
+  /** These promises replace the usual ones of the story's kind of chain. */
   readonly promises?: Partial<ChainPromises>
-  /** Defect of the first fault. */
+  /** This is what goes wrong with the first fault, if anything. */
   readonly misfire?: Misfire | undefined
   /** Interventions at the start of a phase. */
   readonly acts?: Partial<Record<PhaseName, Intervention>>
   /** Changes the experiment and the record after the run. */
   readonly after?: Intervention
-  /** Its record keeps the optional fields. */
+  /** If true, the record keeps its optional fields, which are otherwise sometimes removed. */
   readonly keepsAllFields?: boolean
-  /** It cuts links without a fault. */
+  /** If true, the story cuts links without a fault. */
   readonly cutsSecretly?: boolean
-  /** Its machine is never late, its runner is never gone, and it gets no further fault. */
+  /** If true, the machine is never late, the runner is never gone, and no further fault is added. */
   readonly isCalm?: boolean
-  /** Its truth is in figures that need the exact time and the producer of every block. */
+  /** If true, the correct result depends on figures that need the exact time and the producer of every block. */
   readonly needsAllEvents?: boolean
 }
 

@@ -1,5 +1,6 @@
-// What can happen to a testnet besides the faults of its experiment: one kind of story for each state that the verdict must
-// distinguish.
+// A story is what happens to a simulated testnet besides the faults of its experiment, such as a node that dies. There
+// is one kind of story for each state that the verdict must distinguish. A story's twin is a harmless variant that only
+// looks similar.
 
 import { isFinalByVotes } from '../../api/testnet/promises.ts'
 import { changeAt } from '../../chaos/history/nodes/interruptions.ts'

@@ -1,4 +1,5 @@
-// One seed: a simulated run, the truth about it, and the verdict on its record.
+// A trial is the work for one seed: it simulates a run, determines the results that would be correct, and compares them
+// with the judge's verdict.
 
 import type { Result } from '../../api/results/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
@@ -26,7 +27,7 @@ export type TrialKind = (typeof trialKinds)[number]
 
 export const disagrees = ({ allowed, result }: Pick<Trial, 'allowed' | 'result'>): boolean => !allowed.includes(result)
 
-/** Two later stories have seeds of their own, so that the others keep their kinds. */
+/** Two stories that were added later do not take turns with the others, so that existing seeds keep their kinds. */
 const kindsInTurn = trialKinds.filter(kind => kind !== 'mishandles-one' && kind !== 'has-silent-stake')
 
 /** The default kind of a seed. */
@@ -40,7 +41,7 @@ export function caseOf(
 ): { readonly record: RunRecord; readonly truth: Truth; readonly chain: ChainKind } {
   const chance = new Chance(`${kind}/${seed}`)
   const story = stories[kind === 'damaged' ? chance.pick(['heals', 'cut-heals'] as const) : kind](chance)
-  // A sequence of its own, so that a seed has the same story on every chain.
+  // The chain is drawn from a separate random sequence, so that a seed has the same story on every chain.
   const ofChain = new Chance(`chain/${kind}/${seed}`)
   const fitting = chainKinds.filter(name =>
     kind === 'damaged' ? name === 'lottery-checkpoints' : (story.fits?.(chains[name]) ?? true),

@@ -11,7 +11,10 @@ export interface Truth {
 
 const ranks = { maybe: 1, true: 2, plain: 3 } as const
 const results = { P: 'passed', F: 'failed', I: 'inconclusive' } as const
-/** Initials of the allowed results. Rows: certainty that the network is broken; columns: certainty of an obstacle. */
+/**
+ * The table has the initials of the allowed results: passed, failed and inconclusive. The row is the certainty that the
+ * network is broken, and the column is the certainty of an obstacle, which keeps the run from proving health.
+ */
 const allowed = [
   // none maybe true plain
   ['P', 'PI', 'I', 'I'],
@@ -20,7 +23,7 @@ const allowed = [
   ['F', 'F', 'F', 'F'],
 ]
 
-/** A record shows the start and the end of a time only so exactly. */
+/** A record shows the start and the end of a time span only to within this much. */
 const EDGES_MS = 3_000
 
 export function truthOf(simulation: Simulation): Truth {
@@ -38,7 +41,7 @@ export function truthOf(simulation: Simulation): Truth {
   return { allowed: initials.map(initial => results[initial]), why }
 }
 
-/** Returns what is left of a finding without proof after the lateness in its own time, and after an abort. */
+/** Weakens a finding that is no proof, as far as lateness in its own time span or an abort excuses it. */
 function excused({ machine, record, rounds, hadTimeLeft }: Simulation, finding: TrueFinding): TrueFinding {
   const { certainty, miss, lastsSince, why } = finding
   const unsure = { ...finding, certainty: certainty === 'plain' ? 'true' : certainty } as const

@@ -21,13 +21,13 @@ import type { SimulatedTestnet } from './testnet.ts'
 /** Longest time of an answer without problems, milliseconds. */
 export const PROMPT_MS = 40
 
-/** The runner does not read so many blocks below the common head again. */
+/** The runner does not read this many blocks directly below the common head again. */
 const TIP_BLOCKS = 4
 export const USAGE_EVERY_MS = 2_000
 /** What a node uses for each block that it stores. */
 export const MEMORY_BYTES = 1_000_000
 export const DISK_BYTES = 30_000
-/** Of the first node; the second one uses twice as much, and so on. */
+/** The first node uses this share of a CPU. The second one uses twice as much, and so on. */
 export const CPU_SHARE = 0.05
 
 /** What a node really had when it answered. */
@@ -198,7 +198,7 @@ export class Watcher {
     })
   }
 
-  /** The runner sees nothing for so long. Nodes keep their events for it, or do not. */
+  /** Simulates a runner that is gone for this time. Depending on the run, the nodes may keep their events for it. */
   leave(network: SimulatedNetwork, ms: number): void {
     if (this.#isOver) return
     const { now } = this.#agenda

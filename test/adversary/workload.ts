@@ -1,4 +1,5 @@
-// The transactions of a simulated run. They do not travel: on each branch, the first block after a given time has them.
+// The transactions of a simulated run. Their way through the network is not simulated: on each branch, they are in the
+// first block after a given time.
 import type { BlockResults, OperationOf, SendResult } from '../../api/workload/operations.ts'
 import type { SimulatedNode } from './node.ts'
 import type { Simulation } from './simulation.ts'

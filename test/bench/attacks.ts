@@ -60,7 +60,10 @@ function runsOf({ only, long }: BenchOptions): Run[] {
 }
 
 function cellsOf(verdict: Verdict): Pick<Row, 'column' | 'value' | 'text'>[] {
-  /** `failure`: the words with which the finding says that this part of it has failed. */
+  /**
+   * Describes one column of the table. `failure` matches the words with which the finding reports that this part has
+   * failed.
+   */
   const cell = (column: string, figure: string, show: (value: number) => string, failure?: RegExp) => {
     const value = figureOf(verdict, 'attack', figure)
     if (value === undefined) return { column, value: Number.NaN, text: '–' }

@@ -1,5 +1,6 @@
-// Partitions by the kernel on a real Kubernetes: how far apart in time the targets are cut, what still crosses, when the cut
-// lapses after everything of ours was killed, and how long the network takes to heal.
+// Measures partitions that the kernel enforces in a real Kubernetes cluster: how far apart in time the targets are cut,
+// which packets still cross, when the cut expires after all of Trellis was killed, and how long the network takes to
+// heal.
 import { setTimeout as delay } from 'node:timers/promises'
 import { LEASE_MS } from '../../chaos/model/run-length.ts'
 import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
@@ -25,10 +26,13 @@ const heals = {
     { seconds: 60, count: 5 },
   ],
 }
-/** Ten of them share two cores; fifty are to start, not to mine. */
+/**
+ * The block interval depends on the number of pods. Fifty pods on two cores get a long one, so that mining leaves them
+ * the time to start.
+ */
 const blockIntervals: Readonly<Record<number, string>> = { 10: '500ms', 50: '5s' }
 const CUT_SECONDS = 10
-/** After the last target was injected, what was already in a queue has come through. */
+/** This long after the cut has reached its last target, the packets that were already queued have arrived. */
 const SETTLED_MS = 200
 const peers: Readonly<Record<number, { readonly name: string; readonly value: number }>> = {
   10: { name: 'CometBFT, 4 nodes, p50', value: 6.7 },
@@ -49,7 +53,7 @@ export const chaosCluster: Bench = async options => {
   const state = `${cacheFolder()}/cluster-bench`
   try {
     const made = await up({ state, nodes: machines, log: options.say })
-    // The helpers of the cases read where they are from the environment.
+    // The code in test/cluster reads the cluster's address from the environment.
     Object.assign(process.env, asEnvironment(await prepared(made, options.say)))
     return await onCluster(made.plan, options)
   } finally {
@@ -65,7 +69,7 @@ async function onCluster(plan: ClusterPlan, options: BenchOptions): Promise<Row[
     try {
       rows.push(...(await ofSize(plan, count, options)))
     } catch (error) {
-      // A machine that is too small for fifty pods keeps its figures of ten.
+      // If the machine is too small for fifty pods, the figures for ten are still reported.
       if (rows.length === 0) throw error
       options.say(`${count} pods: not measured: ${error}`)
     }
@@ -98,7 +102,10 @@ const halves = (seconds: number) => ({
   heal: { within: '90s', observe: '5s' },
 })
 
-/** Sides that are known before, so that every pod has a peer across to be watched by. */
+/**
+ * Returns a partition whose sides are known in advance, so that each pod can be watched on its path to a peer on the
+ * other side.
+ */
 const cutGroups = (seconds: number) => ({
   ...halves(seconds),
   faults: [

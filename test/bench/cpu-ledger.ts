@@ -5,7 +5,10 @@ import { cpus } from 'node:os'
 
 /** The unit of the times in /proc. */
 const TICKS_PER_SECOND = 100
-/** The parent of the kernel's threads. They write files and carry packets for the benchmark, so they are no other work. */
+/**
+ * This is the pid of the parent of the kernel's threads. They write files and carry packets for the benchmark, so they
+ * do not count as other work.
+ */
 const KTHREADD = 2
 
 export interface LedgerEntry {
@@ -17,7 +20,7 @@ export interface LedgerEntry {
 }
 
 interface ProcessTimes {
-  /** Unlike a pid, this is never used again. */
+  /** This key identifies the process. Unlike a pid, it is never used again. */
   readonly key: string
   readonly pid: number
   readonly parent: number
@@ -68,7 +71,8 @@ export class CpuLedger implements Disposable {
       this.#entries.set(key, { pid, command, seconds })
       running.push({ pid, command, seconds })
     }
-    // A parent gets the whole time of a child that has ended, of which earlier updates have counted a part.
+    // When a child ends, its parent is credited with the child's whole time. Earlier updates have already counted a
+    // part of that time.
     for (const { key, pid, seconds, childSeconds } of last.values())
       if (this.#entries.has(key) && now.get(pid)?.key !== key) reaped -= seconds + childSeconds
     this.shortLivedSeconds += Math.max(0, reaped)

@@ -1,4 +1,4 @@
-// When a kernel begins and ends to refuse packets to a peer, seen by datagrams that are sent to it repeatedly.
+// Measures when a kernel begins and stops refusing packets to a peer, by sending datagrams to that peer repeatedly.
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { $ } from 'zx'
@@ -6,7 +6,10 @@ import { $ } from 'zx'
 const EVERY_SECONDS = 0.002
 /** The discard port. Nothing listens on it. */
 const PORT = 9
-/** Prints when the kernel first refuses a datagram, and when it lets one go again. All of it is built into the shell. */
+/**
+ * This script prints when the kernel first refuses a datagram, and when it lets one through again. It uses only
+ * built-in commands of the shell.
+ */
 const SENDER = `
   exec 3>/dev/udp/$0/${PORT} 4<> <(:) 2>/dev/null
   echo begun
@@ -14,7 +17,9 @@ const SENDER = `
   echo $EPOCHREALTIME
   until printf x >&3; do read -rt ${EVERY_SECONDS} -u 4; done
   echo $EPOCHREALTIME`
-/** Else the next datagram would be refused by the peer's machine. */
+/**
+ * Without these rules, the peer's machine would reject a datagram, and the next send would fail as if there were a cut.
+ */
 const QUIET = [
   'add table inet bench_quiet',
   'flush table inet bench_quiet',
@@ -25,17 +30,20 @@ const QUIET = [
 export interface CutWatch {
   /** Milliseconds since the epoch when a packet was first refused; undefined until then. */
   cutAt: number | undefined
-  /** When one was released again. */
+  /** This is the time at which a packet was first let through again. */
   openAt: number | undefined
   close(): void
 }
 
-/** Makes the place one that takes datagrams of others in silence, for good. `inside`: prefix of commands that run there. */
+/**
+ * Makes a network namespace accept these datagrams silently from now on. `inside` is the prefix that runs a command
+ * there.
+ */
 export async function takeInSilence(inside: readonly string[]): Promise<void> {
   await $({ quiet: true })`${inside} nft ${QUIET}`
 }
 
-/** Watches the way from there to an address that takes in silence. */
+/** Watches the path from the namespace that `inside` enters to an address that `takeInSilence` has prepared. */
 export async function watchCut(inside: readonly string[], address: string): Promise<CutWatch> {
   const [program = '', ...args] = [...inside, 'bash', '-c', SENDER, address]
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] })

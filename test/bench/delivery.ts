@@ -1,4 +1,4 @@
-// Blocks through 20 processes with 50 ms on every link: when they arrive, and how many bytes that takes.
+// Measures how fast blocks spread through 20 nodes with 50 ms on every link, and how many bytes that takes.
 import { setTimeout as delay } from 'node:timers/promises'
 import { byteCount } from '../../api/values/units.ts'
 import { MIN_BYTES_IN_BODY } from '../../node/chain/body.ts'
@@ -55,7 +55,7 @@ export async function measureDelivery(
       500,
       async () => describeStatuses(await network.statuses()),
     )
-    // Grafting settles within some heartbeats.
+    // The gossip mesh needs a few heartbeats to settle.
     await delay(10_000)
     await events.follow(network, 'block')
     const before = await totals(network)

@@ -24,7 +24,7 @@ const root = join(import.meta.dirname, '../..')
 const example = (name: string): string => join(root, 'examples', name)
 const OLD_COMMIT = '0e89cae0'
 const SPEED_RUNS = 40
-/** The build before runs had themes. */
+/** This is the build from before the runs of a search had themes. */
 const OLDER_COMMIT = 'ee3a2048'
 const HELD_OUT_FOR = '6m'
 /** Shrinking drops faults first, so this is enough to show how many are left. */

@@ -1,5 +1,5 @@
-// The two commands of the README in a fresh clone with empty caches, at HEAD and at an older commit. Uncommitted changes do not count.
-// `--only` selects the parts `demo` and `test`.
+// Times the two commands of the README in a fresh clone with empty caches, at HEAD and at an older commit. Uncommitted
+// changes do not count. `--only` selects among the parts `demo` and `test`.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -51,7 +51,10 @@ async function runInClone(commit: string, script: string): Promise<FirstRun> {
   }
 }
 
-/** The experiment lasts from the wait for a steady state until the testnet is taken down. */
+/**
+ * Returns the time outside the experiment, which lasts from the wait for a steady state until the testnet is taken
+ * down.
+ */
 function secondsOutside({ seconds, lines }: FirstRun): number {
   const [from, to] = [/^steady state/, /^taking .* down/].map(line => lines.find(({ text }) => line.test(text))?.at)
   if (!from || !to) throw new Error(`the demo ran no experiment:\n${lines.map(({ text }) => text).join('\n')}`)

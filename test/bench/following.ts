@@ -62,7 +62,10 @@ async function ofProcess({ pid, url }: NodeRow): Promise<Usage> {
   return { height: head.height, bytes: bytes('in') + bytes('out'), ...(await ofPid(pid!)) }
 }
 
-/** Of the whole tab, whose process is the one with a worker. Only the connections to nodes have binary messages. */
+/**
+ * Returns the usage of the whole tab, whose process is the one with a worker. Binary messages count as traffic, because
+ * only the connections to nodes have them.
+ */
 async function ofPage(chromium: Chromium, page: Page): Promise<Usage> {
   const [, height] = await visitorOf(() => page).shows('#light', /Head ([1-9]\d*)/)
   for (const pid of await chromium.pids())

@@ -73,7 +73,7 @@ async function measureRun(run: CoveredRun, program: string, say: BenchOptions['s
 
 export async function gethCoverageRows({ say }: BenchOptions): Promise<Row[]> {
   const program = await coveredGeth(say)
-  // It only makes a run last as long as the one that generates.
+  // This fault only makes the run last as long as the one that generates transactions.
   const slightDelay = { latency: { delay: '20ms' } }
   const runs: CoveredRun[] = [
     { name: 'idle', checkout: packageFolder(), load: { rate: 0 }, action: slightDelay },

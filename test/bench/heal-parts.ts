@@ -1,13 +1,16 @@
-// Where the time goes from the end of a cut to one head everywhere, by the recorded run of an experiment.
+// Divides the time from the end of a cut until all nodes have one head into steps, from the record of a run.
 
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { healOf } from '../../chaos/history/heal.ts'
 import type { RunHistory } from '../../chaos/history/history.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 
-/** Milliseconds after the end of the fault. A step that was not needed has the time of the heal. */
+/**
+ * The time of each step, in milliseconds after the end of the fault. A step that was not needed has the time of the
+ * heal.
+ */
 export interface HealParts {
-  /** The first connection between the sides; of one that outlived the cut the first block over it. */
+  /** The sides connect. If a connection has outlived the cut, this is the time of the first block over it. */
   readonly connected: number
   /** The first block of the other side that is imported anywhere. */
   readonly fetched: number
@@ -17,7 +20,7 @@ export interface HealParts {
   readonly healed: number
 }
 
-/** Of a run with one cut; undefined when it did not heal. */
+/** Returns the steps of a run with one cut, or undefined if the network did not heal. */
 export function healParts(record: RunRecord): HealParts | undefined {
   const history = historyOf(record)
   const end = history.faults?.to

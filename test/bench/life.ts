@@ -33,7 +33,7 @@ const lifeExperiments: Record<LifeBug['class'], readonly string[]> = {
   ],
 }
 
-/** Together they are searched for an hour. */
+/** These testnets are searched for an hour in total. */
 const presetFiles = {
   cometbft: 'clients/cometbft.yaml',
   'cometbft-releases': 'clients/releases.yaml',
@@ -104,7 +104,7 @@ async function bugRows(way: 'search' | 'library', options: BenchOptions, find: F
   ]
 }
 
-/** Searches the sound chain and the presets, where each find is a false one until its cause is known. */
+/** Searches the chain without bugs, and the presets. A find there counts as false until its cause is known. */
 async function soundRows(options: BenchOptions): Promise<Row[]> {
   const files = [
     ...['testnet', 'coordinated'].map(name => [`life-sound-${name}`, join(chainFolder, `${name}.yaml`)] as const),

@@ -1,10 +1,12 @@
-// The one rule by which a chain sustains a load, whatever its consensus. docs/benchmarks.md explains it.
+// Decides whether a chain sustains a load, by the same rule for every consensus. docs/benchmarks.md explains the rule.
 import { median } from './row.ts'
 
 export const LOAD_MS = 30_000
-/** Only the blocks at the end count, when a chain that is too slow has fallen behind. */
+/** Only the blocks in this last part of the load count, because by then a chain that is too slow has fallen behind. */
 const JUDGED_MS = 15_000
-/** A lottery with a block a second makes fewer in one of 1,000 runs. */
+/**
+ * A chain must make at least this many blocks. A lottery with a block a second makes fewer in only one of 1,000 runs.
+ */
 const MIN_BLOCKS = 5
 const MAX_BACKLOG_MS = 2_000
 /** The search ends when a sustained rate and a failed one are this close. */
@@ -13,19 +15,23 @@ const RATES = { least: 10, first: 1_000, most: 100_000 }
 
 /** A block of the main chain, as one node saw it. */
 export interface LoadedBlock {
-  /** Since the load began. */
+  /** The time counts from the beginning of the load. */
   readonly atMs: number
   /** Transactions of the load in the chain up to and including this block. */
   readonly committed: number
 }
 
-/** The backlog is what was due when a block arrived and is not in the chain, as the time in which so much is offered. */
+/**
+ * Judges one rate. The backlog is the transactions that were due when a block arrived but are not in the chain. It is
+ * expressed as the time that it takes to offer that many.
+ */
 function judgeLoad(rate: number, chain: readonly LoadedBlock[]) {
   const judged = chain.filter(({ atMs }) => atMs > LOAD_MS - JUDGED_MS && atMs <= LOAD_MS)
   const backlogMs = median(judged.map(({ atMs, committed }) => atMs - (1_000 * committed) / rate))
   const { atMs = 1, committed = 0 } = judged.at(-1) ?? {}
   return {
-    // A chain that commits a tenth less than is offered stays within the backlog for so short a time.
+    // The result is at most what was really committed, because in so short a run a chain can commit a tenth less than
+    // is offered and still pass the limit on the backlog.
     carried: Math.min(rate, (1_000 * committed) / atMs),
     isSustained: judged.length >= MIN_BLOCKS && backlogMs <= MAX_BACKLOG_MS,
     text: `${judged.length} blocks in the last ${JUDGED_MS / 1_000} s, median backlog ${backlogMs.toFixed(0)} ms`,

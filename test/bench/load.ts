@@ -1,4 +1,5 @@
-// Four miners, a block a second, and a load node that offers signed transactions at a fixed rate.
+// Measures the built-in node under load. The testnet has four miners, a block a second, and a load node that offers
+// signed transactions at a fixed rate.
 import { setTimeout as delay } from 'node:timers/promises'
 import type { StackName } from '../../api/testnet/stacks.ts'
 import { scrape } from '../support/metrics.ts'
@@ -64,7 +65,7 @@ export const cpuPerTransaction = (rate: number, checkout: string): Promise<numbe
   underLoad(
     rate,
     async (network, events) => {
-      // At a block, so that the same share of the load waits at both ends.
+      // Both readings are taken just after a block, so that the same share of the load is waiting at each.
       async function readAtNextBlock() {
         const { height } = (await network.status('miner-0')).head
         await until(
@@ -100,7 +101,7 @@ export async function underLoad<T>(
   const events = new NodeEvents()
   try {
     await network.start('miner-0', 'miner-1', 'miner-2', 'miner-3')
-    // Before the load, so that every block with transactions has its event.
+    // The events are followed before the load begins, so that every block with transactions has its event.
     await events.follow(network, 'block')
     await network.start('load-0')
     await untilAgreed(network, 4, 60_000)

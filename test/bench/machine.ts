@@ -1,4 +1,4 @@
-// The machine a figure was measured on.
+// Describes the machine and the commit on which a figure was measured.
 import { execFileSync } from 'node:child_process'
 import { cpus, release, totalmem } from 'node:os'
 import { resolve } from 'node:path'

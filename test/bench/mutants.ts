@@ -11,7 +11,7 @@ import { styles } from '../mutants/planting.ts'
 import { runTrial, type Trial, type TrialOutcome } from '../mutants/trial.ts'
 import type { Bench, BenchOptions, Row } from './row.ts'
 
-/** Testnets that run at the same time. */
+/** This many testnets run at the same time. */
 const JOBS = 2
 const MAX_ATTEMPTS = 3
 
@@ -52,7 +52,10 @@ function trialsOf({ only, long, trials = 3 }: BenchOptions): NamedTrial[] {
   return [...planted, ...sound].filter(({ name }) => only.test(name))
 }
 
-/** Repeats a run that an overloaded machine left open, or in which chance kept the bug from taking effect. */
+/**
+ * Runs a trial. It is repeated if an overloaded machine made it inconclusive, or if chance kept the bug from taking
+ * effect.
+ */
 async function attempt(trial: NamedTrial, { say, long }: BenchOptions): Promise<TrialOutcome> {
   for (let count = 1; ; count++) {
     const outcome = await runTrial(trial)

@@ -3,7 +3,10 @@ import { cpus } from 'node:os'
 import { CpuLedger } from './cpu-ledger.ts'
 
 const UPDATE_MS = 1_000
-/** About the length of one measurement, which a burst of other work would spoil however long the benchmark is. */
+/**
+ * This is about the length of one measurement. A burst of other work this long would spoil it, however long the whole
+ * benchmark is.
+ */
 const BURST_SECONDS = 20
 const QUIET: OtherWork = { mean: 0.1, peak: 0.25 }
 

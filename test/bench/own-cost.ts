@@ -4,7 +4,7 @@ import type { CommandLine } from '../local/command-line.ts'
 import { CpuLedger } from './cpu-ledger.ts'
 import { figure } from './report.ts'
 
-/** What a client uses after the last update counts as Trellis' own time. */
+/** The times are read this often. What a client uses after the last reading counts as Trellis' own time. */
 const UPDATE_MS = 250
 
 /** The kinds of processes of this build and older ones, by their command lines. The first pattern that matches counts. */

@@ -12,7 +12,7 @@ import { printedAddress, visitorOf } from '../web/visitor.ts'
 import { type Bench, median, type Row } from './row.ts'
 
 const MANY_NODES = 1_000
-/** As many as the feed follows. */
+/** This is as many deliveries of a block as the page's feed follows. */
 const DELIVERIES_PER_BLOCK = 64
 const BLOCK_MS = 500
 const DRAWING_MS = 10_000
@@ -44,7 +44,7 @@ async function delays(chromium: Chromium, trials: number): Promise<Row[]> {
     'cut.yaml',
     experimentYaml('shown', '{ name: cut, duration: 1m, partition: { shape: halves } }'),
   )
-  // The partition begins when the first node applies its row.
+  // The partition begins when the first node applies its link rule.
   let applied: number[] = []
   const feed = localDriver({ TRELLIS_HOME: cli.home }).feed(heard => {
     if (heard.kind === 'node-event' && heard.event.kind === 'faults' && heard.event.change === 'applied')

@@ -1,5 +1,5 @@
-// Rules of the kernel in the pods of one testnet, seen by their effects: when each pod is cut off a peer, and how many packets
-// of its peers are delivered there in spite of them.
+// Observes the kernel's rules in the pods of one testnet by their effects: when each pod is cut off from a peer, and
+// how many packets of its peers still arrive.
 import { $ } from 'zx'
 import type { Pod } from '../../operator/runtime/resource.ts'
 import type { ClusterPlan } from '../cluster/cluster-plan.ts'
@@ -12,7 +12,7 @@ export interface PodRules {
   readonly watch: CutWatch
 }
 
-/** Follows each pod's own rules, by the way to the peer that `peerOf` names. */
+/** Watches the rules of each pod, on its path to the peer that `peerOf` names. */
 export async function watchPods(
   plan: ClusterPlan,
   pods: readonly Pod[],
@@ -32,8 +32,8 @@ export async function watchPods(
 }
 
 /**
- * Counts what is delivered to the pod from addresses, from now on: behind every rule of ours. Resolves with what gives the
- * packets up to then.
+ * Starts to count the packets from these addresses that have passed all our rules and reach the pod. Resolves with a
+ * function that returns the count so far.
  */
 export async function countDelivered({ inside }: PodRules, from: readonly string[]): Promise<() => Promise<number>> {
   const run = $({ quiet: true })

@@ -19,7 +19,7 @@ import type { Bench, BenchOptions, Row } from './row.ts'
 const root = join(import.meta.dirname, '../..')
 const library = join(root, 'examples/chaos')
 const NAME = 'worlds'
-/** One for each finding that the life of processes or the links decide. */
+/** The sample has one bug for each finding that depends on the life cycle of processes or on the links. */
 const SAMPLE = ['panics-at-shutdown', 'loses-final-blocks', 'hangs-once', 'refuses-deep-reorg', 'commits-with-half']
 
 interface Document {
@@ -110,7 +110,7 @@ function subjects(): Subject[] {
     ...SAMPLE.map((bug): Subject => {
       const [experiment] = bugs[bug]!.caught
       const document = experimentOf({ style: bugs[bug]!.style, experiment, bug }) as Document
-      // Its checks need a program of this machine.
+      // The experiment's own checks are removed, because they need a program of this machine.
       const { heal: _, ...spec } = document.spec
       return { name: bug, spec: planted(bug), experiments: [[experiment, { ...document, spec }]], isPlanted: true }
     }),
@@ -128,7 +128,7 @@ export const podsBench: Bench = async options => {
   if (notOurMachinesWith(process.env) === undefined) return await compareAll(chosen, options)
   const state = process.env.TRELLIS_CLUSTER_STATE ?? `${cacheFolder()}/cluster-bench`
   try {
-    // The helpers of the cases read where they are from the environment.
+    // The code in test/cluster reads the cluster's address from the environment.
     Object.assign(
       process.env,
       asEnvironment(await prepared(await up({ state, nodes: 2, log: options.say }), options.say)),
@@ -170,7 +170,7 @@ const NO_VERDICT = 'no verdict'
 
 interface Pair {
   readonly name: string
-  /** On one machine, and in pods. A failure has its finding. */
+  /** These are the results on one machine and in pods. A failure includes its finding. */
   readonly results: readonly string[]
 }
 

@@ -1,4 +1,5 @@
-// What a process has used, from /proc (Linux). NaN elsewhere: the tables then show a dash.
+// Reads the CPU time and the memory of a process from /proc. Outside Linux the values are NaN, which the tables show as
+// a dash.
 import { readFile } from 'node:fs/promises'
 
 /** Clock ticks a second in /proc/PID/stat; fixed for user space on every Linux that Node runs on. */
@@ -13,9 +14,9 @@ export async function cpuSeconds(pid: number | undefined): Promise<number> {
 }
 
 export interface Memory {
-  /** Resident set, MiB. */
+  /** This is the resident set, in MiB. */
   readonly resident: number
-  /** Of it not backed by files, so not shared between nodes: MiB. */
+  /** This is the part that is not backed by files, and so is not shared between nodes, in MiB. */
   readonly anonymous: number
 }
 

@@ -7,7 +7,7 @@ import { packageFolder } from '../../foundation/package-folder.ts'
 
 export type RealBug = readonly [preset: ReleasedProgram, broken: string, fixed: string]
 
-/** By the project and the number of its issue or pull request. The search was tuned on these. */
+/** The search was tuned on these bugs. Each key has the project, and the number of its issue or pull request. */
 export const realBugs: Readonly<Record<string, RealBug>> = {
   'tendermint-4682': ['cometbft', 'v0.33.9', 'v0.34.0'],
   'tendermint-6748': ['cometbft', 'v0.34.11', 'v0.34.12'],

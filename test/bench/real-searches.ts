@@ -16,7 +16,7 @@ import type { Bench, BenchOptions, Row } from './row.ts'
 import { search } from './searched.ts'
 
 const { SEARCH_FOR = '15m', SEARCH_JOBS } = process.env
-/** Both releases get the experiment of a find so many times. */
+/** The experiment of a find is run this many times on each of the two releases. */
 const REPETITIONS = 3
 /** The folders whose code decides what a search finds. */
 const PRODUCT = [
@@ -51,7 +51,10 @@ async function folderOfProduct(): Promise<string> {
   )
 }
 
-/** Runs the experiment of the find with this release, and returns for each run whether it failed in the same way; null where it is open. */
+/**
+ * Runs the experiment of the find with this release. Returns for each run whether it failed in the same way, or null if
+ * it did not decide that.
+ */
 async function repeatWith(
   version: string,
   { folder, finding }: Find,
@@ -78,8 +81,8 @@ const timesText = (runs: readonly (boolean | null)[]): string =>
   `${runs.filter(Boolean).length} of ${runs.filter(each => each !== null).length} conclusive runs`
 
 /**
- * An old release has several bugs, so the search takes its whole time, and the fixed release then gets each find. To stop at each
- * find would lose the runs in progress, which take minutes.
+ * Searches one release, and then tries each find on the fixed release. The search uses its whole time, because an old
+ * release has several bugs, and stopping at each find would lose the runs in progress, which take minutes.
  */
 async function searchFor(name: string, bug: RealBug, folder: string, options: BenchOptions): Promise<Outcome> {
   const [preset, broken, fixed] = bug
@@ -118,7 +121,10 @@ const families = [
   { prefix: 'real', bugs: realBugs, aim: '>= 7' },
 ]
 
-/** Only a reader can tell whether a find has the symptom of the bug's report, and which of two bugs of one release it is. So the count is an upper bound. */
+/**
+ * The count is an upper bound, because only a person can tell whether a find has the symptom of the bug's report, and
+ * which of two bugs in one release it shows.
+ */
 export const realSearchRows: Bench = async options => {
   const rows: Row[] = []
   for (const { prefix, bugs, aim } of families) {

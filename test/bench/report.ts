@@ -10,13 +10,16 @@ interface BenchRun {
   readonly commit: string
   readonly machine: Machine
   readonly otherWork: OtherWork | undefined
-  /** False for the version of a few minutes. */
+  /** This is false for the short version of a benchmark, which takes a few minutes. */
   readonly long: boolean
   readonly rows: readonly Row[]
 }
 
 const pages = ['docs/reference/benchmark-results.md', 'test/mutants/README.md']
-/** The peers that a page names. All others are Trellis itself, in another build or under other conditions. */
+/**
+ * A page shows the comparisons with these projects. All other comparisons are with Trellis itself, in another build or
+ * under other conditions.
+ */
 const otherProjects = ['CometBFT', 'go-libp2p-pubsub']
 
 /** Replaces the text between `<!-- bench NAME -->` and `<!-- end -->` with the run's table, in each page that has these markers. */
@@ -99,7 +102,7 @@ function sideBySide(rows: readonly Row[]): string[] {
   )
 }
 
-/** Three significant digits. */
+/** Formats the value with three significant digits. */
 export function figure(value: number): string {
   if (!Number.isFinite(value)) return '–'
   if (Math.abs(value) >= 100) return Math.round(value).toLocaleString('en')

@@ -1,4 +1,4 @@
-// What a benchmark returns: figures, each beside what it is measured against in the same run.
+// A benchmark returns rows. Each row has a figure, and what that figure is compared with in the same run.
 
 export interface Row {
   readonly name: string
@@ -6,27 +6,33 @@ export interface Row {
   readonly unit: string
   /** What the hardware or the network would allow, in the same unit, measured in the same run unless `note` says so. */
   readonly floor?: number
-  /** value / floor, or / peer. For rates 1 is perfect and less is worse; for times 1 is perfect and more is worse. */
+  /**
+   * This is the value divided by the floor, or by the peer's value. 1 is perfect. For a rate less is worse, and for a
+   * time more is worse.
+   */
   readonly ratio?: number
   /** What the project set out to reach, as text: `<= 2 s`. */
   readonly aim?: string
   /** A published or measured figure of another project for the same thing. */
   readonly peer?: { readonly name: string; readonly value: number }
   readonly note?: string
-  /** What is compared: rows of one name stand in one line of the table, each in the column of its own. */
+  /** Rows with the same name share one line of the table, and this names the column of each. */
   readonly column?: string
-  /** Shown in that column instead of value and unit. */
+  /** This text is shown in that column instead of the value and the unit. */
   readonly text?: string
 }
 
 export interface BenchOptions {
-  /** The whole measurement instead of the version of a few minutes. */
+  /** If true, the benchmark takes the whole measurement instead of its short version. */
   readonly long: boolean
   /** For `clients`, `mutants` and `explore`: the rows to measure, by their names up to a colon. For `versus`, `verdicts` and `workload`: its parts. */
   readonly only: RegExp
-  /** For `clients`: how often to measure each, for `mutants` each sound chain and for `explore` each bug, instead of the usual number. */
+  /**
+   * This replaces the usual number of repetitions: of each row in `clients`, of each sound chain in `mutants`, and of
+   * each bug in `explore`.
+   */
   readonly trials?: number | undefined
-  /** Progress, for people. */
+  /** Prints a line of progress. */
   readonly say: (line: string) => void
 }
 
@@ -41,14 +47,14 @@ export const inParts =
     return rows
   }
 
-/** A row against its floor. */
+/** Returns the row with its floor, and its ratio to that floor. */
 export const against = (floor: number, row: Omit<Row, 'floor' | 'ratio'>): Row => ({
   ...row,
   floor,
   ratio: row.value / floor,
 })
 
-/** Nearest-rank percentile, 0 < p <= 100. NaN of nothing. */
+/** Returns the nearest-rank percentile for 0 < p <= 100, or NaN for an empty list. */
 export function percentile(values: readonly number[], p: number): number {
   const sorted = [...values].sort((a, b) => a - b)
   return sorted[Math.min(sorted.length - 1, Math.ceil((p / 100) * sorted.length) - 1)] ?? Number.NaN

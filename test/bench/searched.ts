@@ -1,4 +1,4 @@
-// One search for a benchmark, with the time until its first find.
+// Runs one search for a benchmark, and measures the time until its first find.
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { SearchReport } from '../../api/results/search.ts'
@@ -8,9 +8,9 @@ import type { BenchOptions } from './row.ts'
 
 export interface Searched {
   readonly report: SearchReport
-  /** Until the first find was reported. */
+  /** This is the time until the first find was reported, or undefined if there was none. */
   readonly foundAfterSeconds: number | undefined
-  /** The numbers of faults of the finds, if it had time to shrink them. */
+  /** These are the numbers of faults in the finds, if the search had time to shrink them. */
   readonly sizes: readonly number[]
 }
 
@@ -28,7 +28,7 @@ interface SearchTerms {
   readonly out?: string
   /** The search is stopped so long after its first find. */
   readonly shrinkMs?: number | undefined
-  /** It is stopped when this accepts a line of its progress. */
+  /** The search is stopped when this returns true for a line of its progress. */
   readonly isEnough?: (line: string) => boolean
 }
 

@@ -36,7 +36,7 @@ spec:
 interface Usage {
   readonly seconds: number
   readonly cpuSeconds: number
-  /** Of all its processes together. */
+  /** This is the peak of all processes of the command together. */
   readonly peakMiB: number
 }
 
@@ -89,7 +89,7 @@ export const simulation: Bench = async ({ long, say }) => {
   }
 }
 
-/** Of a command of trellis. @throws Error when it does not succeed */
+/** Runs a command of Trellis, and returns what it used. @throws Error if it does not succeed */
 async function usageOf(cli: CommandLine, command: string): Promise<Usage> {
   const { child, ended } = cli.shell(`LC_ALL=C TIMEFORMAT='%R %U %S'; time trellis ${command}`)
   let peakMiB = 0
@@ -102,7 +102,7 @@ async function usageOf(cli: CommandLine, command: string): Promise<Usage> {
   return { seconds, cpuSeconds: user + system, peakMiB }
 }
 
-/** Of the process and its descendants; 0 for one that has ended. */
+/** Returns the resident memory of the process and its descendants, or 0 if it has ended. */
 async function residentMiB(pid: number): Promise<number> {
   const children = await readFile(`/proc/${pid}/task/${pid}/children`, 'utf8').catch(() => '')
   const below = await Promise.all((children.match(/\d+/g) ?? []).map(child => residentMiB(Number(child))))

@@ -21,7 +21,7 @@ export async function storedBlocks({ dataDir, expanded, head }: PreparedChain): 
   return blocks
 }
 
-/** What some work took: by the clock, and of all cores by this process. Seconds. */
+/** The wall time of some work, and the CPU time that this process used for it, in seconds. */
 export interface Cost {
   readonly seconds: number
   readonly cpuSeconds: number
@@ -35,7 +35,10 @@ export async function timed(work: () => Promise<unknown>): Promise<Cost> {
   return { seconds: (performance.now() - start) / 1_000, cpuSeconds: (user + system) / 1e6 }
 }
 
-/** Starts the work as sync hands blocks to the importer: whenever there is room for enough of them. */
+/**
+ * Starts the work on the items in the way that sync hands blocks to the importer: whenever there is room for enough of
+ * them.
+ */
 export async function inFlight<T>(items: readonly T[], work: (item: T) => Promise<unknown>): Promise<void> {
   const running: Promise<unknown>[] = []
   for (const item of items) {

@@ -12,7 +12,10 @@ import { measureOwnCost } from './own-cost.ts'
 import { against, type Bench, type BenchOptions, median, type Row } from './row.ts'
 import { checkoutOf } from './versus/builds.ts'
 
-/** The last build whose runs took turns. Both builds get the experiments of its library. */
+/**
+ * This is the last build in which a suite ran its experiments one after the other. Both builds run that build's
+ * ready-made experiments.
+ */
 const OLDER_COMMIT = 'c404069c'
 const LIBRARY = 'examples/chaos'
 

@@ -20,7 +20,7 @@ const gossipDelays = ({ events }: RunRecord, since: number): number[] =>
 
 const testnet = resolve(import.meta.dirname, '../../examples/quickstart.yaml')
 const experiment = resolve(import.meta.dirname, '../../examples/partition-halves.yaml')
-/** Not `quickstart`: the benchmark deletes its testnet, and a cluster may have one of that name. */
+/** The name is not `quickstart`, because the benchmark deletes its testnet, and a cluster may have one of that name. */
 const NAME = 'bench-worlds'
 const runs = { short: 3, long: 15 }
 

@@ -1,4 +1,4 @@
-// State folders of test runs that were killed and could not clean up.
+// Creates state folders, and removes those of test runs that were killed and could not clean up.
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,7 +6,10 @@ import { alive } from '../../foundation/try-lock.mjs'
 
 const ownerFile = 'owner'
 
-/** A new folder of this process, named with the prefix; those of dead processes are removed on the way. */
+/**
+ * Creates a folder for this process, whose name has the prefix. It also removes such folders of processes that have
+ * died.
+ */
 export async function ownedFolder(prefix: string): Promise<string> {
   for (const name of await readdir(tmpdir())) {
     if (!name.startsWith(prefix)) continue

@@ -1,4 +1,4 @@
-// One request to an API server, without a client library between a test and what the server says.
+// Sends a single request to an API server. There is no client library, so a test sees exactly what the server says.
 import { request } from 'node:https'
 import type { ApiAddress } from './api-tier.ts'
 
@@ -6,7 +6,7 @@ const TIMEOUT_MS = 30_000
 
 export interface ApiAnswer {
   readonly status: number
-  /** Parsed; a metav1.Status when the request was refused. */
+  /** The body is parsed JSON. It is a metav1.Status if the request was refused. */
   readonly body: { readonly message?: string; readonly reason?: string; readonly [field: string]: unknown }
 }
 
@@ -16,7 +16,7 @@ export interface ApiRequest {
   readonly contentType?: string
 }
 
-/** The answer, whatever its status. Throws when there is none. */
+/** Returns the server's response, whatever its status. Throws if there is no response. */
 export function askApi(
   { url, ca, token }: Pick<ApiAddress, 'url' | 'ca' | 'token'>,
   path: string,

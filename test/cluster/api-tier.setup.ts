@@ -7,12 +7,12 @@ import type { TestProject } from 'vitest/node'
 import { type ApiAddress, type ApiTier, apiTier } from './api-tier.ts'
 import { startControlPlane } from './control-plane.ts'
 
-/** Either `missing` or the addresses. */
+/** What the setup passes to the tests. It has either `missing` or the addresses. */
 export interface ProvidedTier {
-  /** Why there is none here; the tests that need one count as skipped. */
+  /** This says why no API server can run here. The tests that need one then count as skipped. */
   readonly missing?: string
   readonly address?: ApiAddress
-  /** For `sharedCluster()`. */
+  /** This is the API server with controllers, which `sharedCluster()` uses. */
   readonly controlPlane?: ApiAddress
 }
 

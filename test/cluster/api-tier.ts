@@ -1,5 +1,6 @@
-// The light tier: etcd and kube-apiserver alone, on loopback. Everything an API server does is real (admission,
-// validation, CEL, server-side apply, watches, RBAC); nothing that needs a node or a controller happens.
+// Starts an "API tier": only etcd and kube-apiserver, on loopback. Everything that an API server does is real:
+// admission, validation, CEL, server-side apply, watches and RBAC. Nothing happens that needs a Kubernetes node or a
+// controller.
 import { chmod, readFile, rm, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
@@ -11,7 +12,7 @@ import { installedKubeBinaries } from './kube-binary.ts'
 import { until } from './until.ts'
 
 const READY_MS = 60_000
-/** Somebody else may take a port between our finding it and a component's binding it. */
+/** The start is tried this often, because another process may take a free port before our component binds it. */
 const MAX_PORT_TRIES = 5
 
 export interface ApiUser {
@@ -21,16 +22,19 @@ export interface ApiUser {
 export const admin: ApiUser = { name: 'admin', groups: ['system:masters'] }
 
 export interface ApiTierOptions {
-  /** Users besides `admin`; each one's bearer token is its name. RBAC is on, so they may nothing until a binding says so. */
+  /**
+   * These users exist besides `admin`, and each one's bearer token is its name. RBAC is on, so they have no permissions
+   * without a binding.
+   */
   readonly users?: readonly ApiUser[]
   /** Further arguments of kube-apiserver. */
   readonly apiServerArgs?: readonly string[]
 }
 
-/** What a test in another process needs of a running tier. Plain JSON. */
+/** What a test in another process needs to reach a running API server. It is plain JSON. */
 export interface ApiAddress {
   readonly url: string
-  /** PEM */
+  /** This is the certificate of the server's CA, as PEM. */
   readonly ca: string
   /** Bearer token of `admin`. */
   readonly token: string
@@ -46,18 +50,21 @@ export interface ApiTier extends ApiAddress {
   readonly apiServer: ComponentProcess
   /** A kubeconfig for one of `users`, as text. */
   kubeconfigOf(user: string): string
-  /** Starts kube-apiserver again after it ended: same port, same data. Resolves when it is ready. */
+  /** Starts kube-apiserver again after it has ended, with the same port and data. Resolves when it is ready. */
   startApiServer(): Promise<void>
   down(): Promise<void>
 }
 
-/** Why the tier cannot run here; undefined when it can. */
+/** Returns why no API server can run here, or undefined if one can. */
 export async function apiTierMissing(): Promise<string | undefined> {
   const found = await installedKubeBinaries()
   return 'missing' in found ? found.missing : undefined
 }
 
-/** Brings one tier up; several may run side by side. Throws when the binaries are missing or a component does not start. */
+/**
+ * Starts etcd and an API server. Several can run side by side. Throws if the binaries are missing or a component does
+ * not start.
+ */
 export async function up(options: ApiTierOptions = {}): Promise<ApiTier> {
   const found = await installedKubeBinaries()
   if ('missing' in found) throw new Error(found.missing)
@@ -163,7 +170,7 @@ const apiServerArgs = (etcdPort: number, port: number, { apiServerArgs = [] }: A
   '--service-account-signing-key-file=sa.key',
   '--service-cluster-ip-range=10.97.0.0/16',
   '--authorization-mode=RBAC',
-  // Its controller, which makes the default account, does not run here.
+  // This plugin needs each namespace's default account, and the controller that creates it does not run here.
   '--disable-admission-plugins=ServiceAccount',
   '--profiling=false',
   ...apiServerArgs,
@@ -172,7 +179,7 @@ const apiServerArgs = (etcdPort: number, port: number, { apiServerArgs = [] }: A
 export async function freePorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer())
   try {
-    // All are held at once, so that they differ.
+    // All ports are bound at the same time, so that they differ.
     return await Promise.all(
       servers.map(
         server =>

@@ -1,4 +1,5 @@
-// Which verbs a service account used, by the API server's audit log, beside those its roles grant. Pure but for reading.
+// Compares the verbs that a service account has used, according to the API server's audit log, with those that its
+// roles grant.
 import { readFile } from 'node:fs/promises'
 
 export interface AuditEvent {
@@ -16,7 +17,7 @@ export interface PolicyRule {
   readonly verbs: readonly string[]
 }
 
-/** The log's events of one user. */
+/** Returns the events of one user in the audit log. */
 export async function auditOf(file: string, user: string): Promise<AuditEvent[]> {
   const lines = (await readFile(file, 'utf8')).split('\n')
   const mine = lines.filter(line => line.includes(`"username":"${user}"`))
@@ -33,7 +34,7 @@ export async function auditOf(file: string, user: string): Promise<AuditEvent[]>
 export const isDenied = ({ annotations }: AuditEvent): boolean =>
   annotations?.['authorization.k8s.io/decision'] === 'forbid'
 
-/** `<verb> <resource>.<group>` of what was asked, as a rule would name it. */
+/** Returns `<verb> <resource>.<group>` for each request, as an RBAC rule would name it. */
 export function verbsOf(events: readonly AuditEvent[]): Set<string> {
   const used = new Set<string>()
   for (const { verb, objectRef, responseStatus } of events) {
@@ -41,16 +42,16 @@ export function verbsOf(events: readonly AuditEvent[]): Set<string> {
     const { resource, apiGroup, subresource } = objectRef
     const what = named(apiGroup, subresource ? `${resource}/${subresource}` : resource)
     used.add(`${verb} ${what}`)
-    // Server-side apply of what was not there asks for leave to create it, and is a patch in the log.
+    // A server-side apply of a new object needs the permission to create it, but appears in the log as a patch.
     if (verb === 'patch' && responseStatus?.code === 201) used.add(`create ${what}`)
   }
   return used
 }
 
-/** Allow what is in another request, and are none themselves. */
+/** These verbs never appear in the log, because they only permit the contents of other requests. */
 const SILENT_VERBS: readonly string[] = ['bind', 'escalate', 'impersonate']
 
-/** The same of what rules grant. */
+/** Returns `<verb> <resource>.<group>` for everything that the rules grant. */
 export function verbsGranted(rules: readonly PolicyRule[]): Set<string> {
   const granted = new Set<string>()
   for (const { apiGroups = [], resources = [], verbs } of rules)

@@ -1,4 +1,5 @@
-// The operator in the cluster, installed with `trellis install`. All cases share one release.
+// Installs the operator in the cluster with `trellis install`. All cases, which are the tests in cases/, share one
+// release.
 import { delimiter, dirname, join } from 'node:path'
 import { $ } from 'zx'
 import { exclusively } from '../../foundation/exclusively.ts'
@@ -10,7 +11,7 @@ import { until } from './until.ts'
 export const release = {
   name: 'trellis',
   namespace: 'trellis-system',
-  /** Also of its Service, its service account and its lease. */
+  /** The operator's Service, service account and lease have this name too. */
   deployment: 'trellis-operator',
 } as const
 
@@ -24,20 +25,20 @@ const environment = () => ({
   PATH: [dirname(given.helm), process.env.PATH].join(delimiter),
 })
 const helm = () => $({ quiet: true, env: environment() })
-/** What the cases need beyond the defaults. */
+/** The cases need these limits to be wider than the defaults. */
 const limits = { hosts: ['*.example.com'], secrets: ['*'], configMaps: ['*'], volumeClaims: ['*'], egress: ['*'] }
-/** The names of our images; everything else is as users get it. */
+/** Returns the values of the chart. They name our images, and otherwise stay close to the defaults that users get. */
 export const values = (): Record<string, unknown> => {
   const image = (reference: string) => {
     const colon = reference.lastIndexOf(':')
     return { repository: reference.slice(0, colon), tag: reference.slice(colon + 1) }
   }
   return {
-    // What is not on the machine can come from nowhere: the kubelet says so at once.
+    // There is no registry, so the kubelet reports a missing image immediately.
     image: { ...image(given.operatorImage), pullPolicy: 'IfNotPresent' },
     nodes: { image: { ...image(given.nodeImage), pullPolicy: 'IfNotPresent' } },
     agent: { image: { ...image(given.agentImage), pullPolicy: 'IfNotPresent' } },
-    // Prometheus finds pods by them (cases/life.test.ts).
+    // Prometheus finds the pods by these annotations (cases/life.test.ts).
     scrapeAnnotations: true,
     limits,
   }
@@ -48,10 +49,10 @@ export const isInstalled = async (): Promise<boolean> =>
 
 /** Installs the chart where it is not installed, and waits until the operator is ready. */
 export async function installed(): Promise<void> {
-  // Helm refuses a second one at the same time.
+  // Helm refuses a second installation while one is running.
   await exclusively(`${given.kubeconfig}.installing`, MAX_INSTALL_MS, async () => {
     if (await isInstalled()) return await operatorReady()
-    // Its images are in the cluster already (preparation.ts).
+    // The images are already in the cluster (preparation.ts).
     await helm()({ input: JSON.stringify(values()) })`${trellis} install --no-images --values - --timeout 120`
   })
 }
@@ -71,7 +72,7 @@ export async function uninstalled(): Promise<void> {
   await helm()`${given.helm} uninstall ${release.name} -n ${release.namespace} --wait --timeout 120s`
 }
 
-/** `helm test`: its output. @throws Error with it when the test fails */
+/** Runs `helm test`, and returns its output. @throws Error with that output if the test fails */
 export async function helmTest(): Promise<string> {
   return (await helm()`${given.helm} test ${release.name} -n ${release.namespace} --timeout 120s --logs`).text()
 }

@@ -1,3 +1,4 @@
+// Makes small images for the cases, such as one with only a client, and loads them into every machine of the cluster.
 import { copyFile, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
-// The cluster's API as the cases read and change it: plain objects, one connection kept.
+// The functions with which the cases read and change objects in the cluster. They use plain objects, and share one
+// connection.
 import { setTimeout as delay } from 'node:timers/promises'
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
 import { Api } from '../../operator/runtime/api.ts'
@@ -12,7 +13,7 @@ import {
 } from '../../operator/runtime/resource.ts'
 import { given } from './under-test.ts'
 
-/** Of a list that the server is not ready to give. */
+/** A list is requested at most this often while the server is not ready to give it. */
 const MAX_TRIES = 20
 const signal = new AbortController().signal
 let connection: Api | undefined
@@ -30,7 +31,7 @@ export interface Changes {
   readonly [field: string]: unknown
 }
 
-/** Undefined when there is none. */
+/** Returns the object, or undefined if it does not exist. */
 export async function get<T extends KubeObject>(kind: ApiResource<T>, name: ObjectName): Promise<T | undefined> {
   return await api()
     .get(kind, name, signal)
@@ -49,7 +50,7 @@ export async function list<T extends KubeObject>(
     try {
       return (await api().page(kind, { namespace, labelSelector }, 5_000, undefined, signal)).items
     } catch (error) {
-      // A kind whose definition came a moment ago: "storage is (re)initializing".
+      // Just after a kind was defined, the server answers "storage is (re)initializing".
       const busy = error instanceof ApiError && error.status === 429
       if (!busy || attempt === MAX_TRIES) throw error
       await delay(error.retryAfterMs ?? 1_000)
@@ -63,7 +64,7 @@ export async function create<T extends KubeObject>(kind: ApiResource<T>, body: T
   return (await api().send({ method: 'POST', path, body, signal })) as unknown as T
 }
 
-/** Merge patch. @throws ApiError with what the server refused */
+/** Applies a merge patch. @throws ApiError if the server refuses it */
 export async function change<T extends KubeObject>(kind: ApiResource<T>, name: ObjectName, body: Changes): Promise<T> {
   const contentType = 'application/merge-patch+json'
   return (await api().send({
@@ -75,7 +76,7 @@ export async function change<T extends KubeObject>(kind: ApiResource<T>, name: O
   })) as unknown as T
 }
 
-/** Asks for it to be deleted; nothing when there is none. */
+/** Requests the deletion of the object. Does nothing if it does not exist. */
 export async function remove(kind: ApiResource, name: ObjectName, options: Changes = {}): Promise<void> {
   const body = { apiVersion: 'v1', kind: 'DeleteOptions', propagationPolicy: 'Background', ...options }
   await api()
@@ -85,12 +86,15 @@ export async function remove(kind: ApiResource, name: ObjectName, options: Chang
     })
 }
 
-/** The JSON at a path of the API server. A request that the server forwards to a deleted pod is never answered. */
+/**
+ * Returns the JSON at a path of the API server. It has a deadline, because a request that is forwarded to a deleted pod
+ * is never answered.
+ */
 export async function ask<T>(path: string, withinMs = 5_000): Promise<T> {
   return (await api().send({ method: 'GET', path, deadlineMs: withinMs, signal })) as T
 }
 
-/** What evicts a pod as `kubectl drain` does. @throws ApiError 429 when a budget forbids it */
+/** Evicts a pod as `kubectl drain` does. @throws ApiError 429 if a disruption budget forbids it */
 export async function evict({ namespace, name }: { namespace: string; name: string }): Promise<void> {
   const path = `/api/v1/namespaces/${namespace}/pods/${name}/eviction`
   const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { namespace, name } }

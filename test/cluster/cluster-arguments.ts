@@ -1,4 +1,4 @@
-// Command lines of the components. Pure.
+// Computes the command lines of the Kubernetes components in the test cluster. The code is pure.
 import { join } from 'node:path'
 import { addresses, auditLog, type ClusterNode, type ClusterPlan, controlNode, keyFolder } from './cluster-plan.ts'
 import type { Component } from './kube-binary.ts'
@@ -8,7 +8,7 @@ type Arguments = readonly string[]
 const etcdUrl = 'http://127.0.0.1:2379'
 const peerUrl = 'http://127.0.0.1:2380'
 
-/** What each component of the control node is started with. */
+/** Returns the arguments of each component of the control node. */
 export function controlArguments(
   plan: ClusterPlan,
 ): Record<Exclude<Component, 'kubectl' | 'kubelet' | 'kube-proxy'>, Arguments> {
@@ -56,7 +56,7 @@ export function controlArguments(
       '--profiling=false',
       `--audit-policy-file=${join(folder, 'etc/audit.json')}`,
       `--audit-log-path=${auditLog(plan)}`,
-      // Of one run; a case reads it whole.
+      // The audit log of a run must stay in one file, because a case reads all of it.
       '--audit-log-maxsize=2000',
     ],
     'kube-controller-manager': [
@@ -66,7 +66,7 @@ export function controlArguments(
       `--cluster-signing-cert-file=${key('ca.crt')}`,
       `--cluster-signing-key-file=${key('ca.key')}`,
       '--use-service-account-credentials=true',
-      // At the default 20 a second the default service account is late by 9 s.
+      // At the default of 20 requests a second, the default service account appears 9 s late.
       '--kube-api-qps=300',
       '--kube-api-burst=600',
       '--enable-hostpath-provisioner=true',

@@ -1,4 +1,5 @@
-// The cgroups of the nodes: below one parent of the cluster's own, in every hierarchy that the machine has.
+// Creates and removes the cgroups of the cluster's nodes. They lie below one parent for each cluster, in every
+// hierarchy that the machine has.
 import { existsSync } from 'node:fs'
 import { mkdir, readdir, readFile, rmdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -7,12 +8,12 @@ import { until } from './until.ts'
 
 const root = '/sys/fs/cgroup'
 const unified = (): boolean => existsSync(join(root, 'cgroup.controllers'))
-/** What the kubelet and runc want of version 1. */
+/** The kubelet and runc need these hierarchies of cgroup v1. */
 const hierarchies = ['cpu', 'cpuacct', 'cpuset', 'memory', 'devices', 'freezer', 'blkio', 'pids', 'systemd', 'hugetlb']
 
 /**
- * Of all pods together, in processes of the machine. By default it would be one: on a busy machine they would get less
- * than the API server alone.
+ * All pods together get the CPU share of this many processes of the machine. The default is one, so on a busy machine
+ * they would get less than the API server alone.
  */
 const WEIGHT = 4
 
@@ -28,7 +29,7 @@ export async function makeCgroups({ cgroup, nodes }: ClusterPlan): Promise<void>
         for (const name of controllers.filter(Boolean))
           await writeFile(join(top, path, 'cgroup.subtree_control'), `+${name}`)
       } else if (top.endsWith('/cpuset')) {
-        // Version 1 starts a cpuset empty, and nothing can run in it then.
+        // In cgroup v1 a new cpuset is empty, and nothing can run in it until it is filled.
         for (const file of ['cpuset.cpus', 'cpuset.mems'])
           await writeFile(join(top, path, file), await readFile(join(top, file), 'utf8'))
       }
@@ -38,7 +39,10 @@ export async function makeCgroups({ cgroup, nodes }: ClusterPlan): Promise<void>
   }
 }
 
-/** Removes them once their processes are gone: in every hierarchy, for runc makes some where we made none. */
+/**
+ * Removes the cluster's cgroups once their processes are gone. It looks in every hierarchy, because runc creates
+ * further ones.
+ */
 export async function removeCgroups({ cgroup }: Pick<ClusterPlan, 'cgroup'>): Promise<void> {
   for (const top of [root, ...(await readdir(root)).map(name => join(root, name))]) {
     const folder = join(top, cgroup)

@@ -1,4 +1,4 @@
-// What runs on every node of the cluster: containerd, kubelet, kube-proxy.
+// Starts the programs that run on every node of the cluster: containerd, the kubelet and kube-proxy.
 import { join } from 'node:path'
 import { $ } from 'zx'
 import { kubeletArguments, kubeProxyArguments } from './cluster-arguments.ts'
@@ -17,7 +17,7 @@ export async function startOnNode(
   await startDetached(plan.state, `${node.name}-${name}`, [...onNode(await nodePid(plan, node.name)), ...command])
 }
 
-/** Resolves when it answers. */
+/** Starts containerd, and resolves when it answers. */
 export async function startContainerd(plan: ClusterPlan, node: ClusterNode): Promise<void> {
   const config = join(node.folder, 'etc/containerd.toml')
   await startOnNode(plan, node, 'containerd', ['/usr/bin/containerd', '--config', config, '--log-level', 'warn'])
@@ -42,6 +42,7 @@ export async function loadImages(
   archives: readonly string[],
 ): Promise<void> {
   const prefix = onNode(await nodePid(plan, node))
-  // One after the other: imports side by side lock each other out. By standard input, because the node has a /tmp of its own.
+  // The imports run one after the other, because parallel ones lock each other out. They read stdin, because the node
+  // has its own /tmp.
   for (const archive of archives) await $({ quiet: true })`${prefix} ctr -n k8s.io images import - < ${archive}`
 }

@@ -1,4 +1,5 @@
-// Configuration files of a node's components. Pure: text from the plan. JSON where a component takes YAML.
+// Computes the configuration files of a node's components from the plan. The code is pure. A component that takes YAML
+// gets JSON.
 import { join } from 'node:path'
 import { addresses, type ClusterNode, type ClusterPlan, keyFolder } from './cluster-plan.ts'
 
@@ -18,7 +19,10 @@ export function nodeFiles(plan: ClusterPlan, node: ClusterNode): Record<string, 
   }
 }
 
-/** Requests of service accounts, without their bodies; the cluster's own controllers would drown the rest. */
+/**
+ * The audit log has the requests of service accounts, without their bodies. The cluster's own controllers are left out,
+ * because they would drown the rest.
+ */
 const auditPolicy = {
   apiVersion: 'audit.k8s.io/v1',
   kind: 'Policy',
@@ -99,7 +103,7 @@ const kubelet = (plan: ClusterPlan, { folder, name }: ClusterNode): string =>
     eventRecordQPS: 0,
     kubeAPIQPS: 100,
     kubeAPIBurst: 200,
-    // Images come from files: one that was collected could not be pulled again.
+    // Images are loaded from files, so the kubelet could not pull one again after it had garbage-collected it.
     imageGCHighThresholdPercent: 100,
     imageGCLowThresholdPercent: 99,
     evictionHard: {
@@ -127,7 +131,7 @@ const kubeProxy = (plan: ClusterPlan, { name }: ClusterNode): string =>
     nftables: { minSyncPeriod: '100ms', syncPeriod: '30s' },
   })
 
-// Two blocks: within one, `template` runs before `kubernetes` and would swallow everything.
+// The file has two server blocks. In a single one, `template` would run before `kubernetes` and answer every query.
 const corefile = (plan: ClusterPlan): string => `cluster.local:5353 in-addr.arpa:5353 ip6.arpa:5353 {
   errors
   health 127.0.0.1:8091

@@ -1,4 +1,5 @@
-// The cluster's keys, certificates and kubeconfigs. P-256, so that all of them take well under a second.
+// Creates the cluster's keys, certificates and kubeconfigs. They use P-256, so that all of them take well under a
+// second.
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { $ } from 'zx'
@@ -37,7 +38,10 @@ const identities = (plan: ClusterPlan): readonly Identity[] => [
   ...plan.nodes.map(({ name }) => ({ name, subject: `/O=system:nodes/CN=system:node:${name}`, kubeconfig: true })),
 ]
 
-/** Writes all of them into the key folder; `<name>.kubeconfig` speaks to the API server from inside the cluster. */
+/**
+ * Writes the keys, certificates and kubeconfigs into the key folder. `<name>.kubeconfig` reaches the API server from
+ * inside the cluster.
+ */
 export async function makeKeys(plan: ClusterPlan): Promise<void> {
   const folder = keyFolder(plan)
   await mkdir(folder, { recursive: true, mode: 0o700 })
@@ -64,7 +68,7 @@ export async function makeKeys(plan: ClusterPlan): Promise<void> {
   ])
 }
 
-/** A kubeconfig that speaks as `name` to the API server at `url`. */
+/** Writes a kubeconfig for the user `name` and the API server at `url`. */
 export async function writeKubeconfig(plan: ClusterPlan, name: string, url: string, file: string): Promise<void> {
   const data = async (key: string) => (await readFile(join(keyFolder(plan), key))).toString('base64')
   const config = {

@@ -1,5 +1,6 @@
-// The namespaces of the cluster: one network namespace with the bridge that joins the nodes, and for each node a set of
-// mount, network, PID, UTS and IPC namespaces. Nothing of it is in the machine's own network namespace.
+// Creates the Linux namespaces of the cluster. One network namespace, the switch, has the bridge that joins the nodes.
+// Each node has its own mount, network, PID, UTS and IPC namespaces. The machine's own network namespace stays
+// untouched.
 import { existsSync } from 'node:fs'
 import { mkdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -34,7 +35,8 @@ export async function nodePid({ state }: Pick<ClusterPlan, 'state'>, name: strin
 
 /** Makes the bridge's namespace. Returns the pid that holds it. */
 export async function startSwitch({ state, nodes }: ClusterPlan): Promise<number> {
-  // Its name is how taking down recognises it, and the sign that it has left the machine's own namespace.
+  // `down` recognizes the process by this name. The name also shows that the process has left the machine's own
+  // namespace.
   const name = `trellis-switch:${state}`
   const hold = `exec -a ${name} sleep infinity`
   const pid = await startDetached(state, 'switch', ['unshare', '--net', '--', 'bash', '-c', hold])
@@ -87,7 +89,7 @@ export async function startNode(plan: ClusterPlan, node: ClusterNode, switchPid:
   await own`ip route add default via ${addresses.nodes}.1`
   for (const other of nodes) if (other !== node) await own`ip route add ${other.podSubnet} via ${other.address}`
   await own`sysctl -qw net.ipv4.ip_forward=1`
-  // Not on every kernel; Services of pods on one node need it where it is.
+  // Not every kernel has this setting. Where it exists, Services need it to connect pods on the same node.
   await own`sysctl -qw net.bridge.bridge-nf-call-iptables=1`.nothrow()
   await own`iptables -t nat -A POSTROUTING -s ${node.podSubnet} ! -d ${addresses.pods}.0.0/16 -j MASQUERADE`
   if (node === controlNode(plan)) await mkdir(join(state, 'etcd'), { recursive: true, mode: 0o700 })

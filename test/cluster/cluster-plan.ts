@@ -1,14 +1,17 @@
-// What the parts of the one-machine cluster agree on. All addresses exist in namespaces of the cluster only, so clusters
-// side by side have the same ones; what they share with the machine is a state folder and a cgroup of their own.
+// The plan of the test cluster, which runs on one machine: its folders, nodes and addresses. The addresses exist only
+// in the cluster's namespaces, so several clusters can use the same ones. Each cluster has its own state folder and
+// cgroup on the machine.
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
 
-/** The host-path volumes of all nodes and the kernel's namespaces are one machine's: more nodes prove nothing more. */
+/**
+ * More nodes than this would prove nothing more, because all nodes share one machine's kernel and host-path volumes.
+ */
 const MAX_CLUSTER_NODES = 4
 
 export const addresses = {
-  /** Node network; .1 is the gateway, .10 + i node i. */
+  /** In the network of the nodes, the gateway has the address .1, and node i has .10 + i. */
   nodes: '172.30.99',
   pods: '10.244',
   services: '10.96.0.0/16',
@@ -17,7 +20,7 @@ export const addresses = {
 } as const
 
 export interface ClusterPlan {
-  /** Everything the cluster writes is below it. */
+  /** The cluster writes only below this folder. */
   readonly state: string
   /** Folder of the programs of Kubernetes, etcd and CoreDNS. */
   readonly binaries: string
@@ -36,7 +39,10 @@ export interface ClusterNode {
 
 export const defaultState = (): string => process.env.TRELLIS_CLUSTER_STATE ?? join(cacheFolder(), 'cluster')
 
-/** Throws when the state folder cannot serve: each node has a /tmp of its own, which would hide it. */
+/**
+ * Returns the plan. Throws if the state folder is unsuitable: each node has its own /tmp, which would hide a folder
+ * there.
+ */
 export function planCluster(state: string, binaries: string, count: number): ClusterPlan {
   if (state.startsWith('/tmp/')) throw new Error(`the state of a cluster cannot be below /tmp: ${state}`)
   if (!Number.isInteger(count) || count < 1 || count > MAX_CLUSTER_NODES)
@@ -58,5 +64,5 @@ export function planCluster(state: string, binaries: string, count: number): Clu
 export const controlNode = ({ nodes }: ClusterPlan): ClusterNode => nodes[0]!
 export const apiUrl = (plan: ClusterPlan): string => `https://${controlNode(plan).address}:6443`
 export const keyFolder = ({ state }: ClusterPlan): string => join(state, 'keys')
-/** What the service accounts of pods asked of the API server, one JSON event a line. */
+/** Returns the path of the audit log, which has the requests of the pods' service accounts, one JSON event a line. */
 export const auditLog = ({ state }: Pick<ClusterPlan, 'state'>): string => join(state, 'log', 'audit.log')

@@ -1,4 +1,5 @@
-// Processes of a cluster outlive the program that started them; each is known by a file with its pid.
+// Starts and kills the processes of a cluster. They outlive the program that started them, so each has a file with its
+// pid.
 import { spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
@@ -11,7 +12,7 @@ const KILL_MS = 20_000
 export const pidFolder = (state: string): string => join(state, 'pids')
 const logFile = (state: string, name: string): string => join(state, 'log', `${name}.log`)
 
-/** Starts a program that stays, its output in the log of `name`, and remembers it. Resolves with its pid. */
+/** Starts a detached program, writes its output to the log of `name`, and remembers its pid. Resolves with the pid. */
 export async function startDetached(state: string, name: string, command: readonly string[]): Promise<number> {
   await mkdir(join(state, 'log'), { recursive: true })
   const log = openSync(logFile(state, name), 'a')
@@ -34,14 +35,17 @@ export async function remember(state: string, name: string, pid: number): Promis
   await writeFile(join(pidFolder(state), name), String(pid))
 }
 
-/** The process remembered as `name`; undefined when it is gone or its pid is somebody else's now. */
+/**
+ * Returns the pid that was remembered as `name`. Returns undefined if that process is gone, or another one has its pid
+ * now.
+ */
 export async function remembered(state: string, name: string): Promise<number | undefined> {
   const pid = Number(await readFile(join(pidFolder(state), name), 'utf8').catch(() => ''))
   if (!(pid > 0)) return undefined
   return (await commandLine(pid)).includes(state) ? pid : undefined
 }
 
-/** With NUL between the arguments; empty when there is no such process. */
+/** Returns the command line with NUL between the arguments, or an empty string if there is no such process. */
 export const commandLine = (pid: number): Promise<string> => readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '')
 
 /** The only child of a process: what `unshare --fork` runs. */

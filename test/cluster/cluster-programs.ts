@@ -1,6 +1,6 @@
 import type { Programs } from '../../tools/debian-programs.ts'
 
-/** What a cluster node needs of the machine besides the binaries that are built. */
+/** A node of the cluster needs these programs on the machine, besides those of Kubernetes itself. */
 export const clusterPrograms: Programs = {
   '/usr/bin/containerd': 'containerd',
   '/usr/sbin/runc': 'runc',

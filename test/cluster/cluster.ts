@@ -72,8 +72,8 @@ export async function down(state: string = defaultState()): Promise<void> {
 }
 
 /**
- * Does any process see a mount there? Removing the empty folder, a mount point that the nodes made, would take the mount
- * away from another cluster's nodes: the kernel detaches mounts of other namespaces with it.
+ * Returns whether any process has a mount at this folder. Removing the empty folder would then take the mount away from
+ * another cluster's nodes, because the kernel also detaches the mounts of other namespaces.
  */
 async function mountedAnywhere(folder: string): Promise<boolean> {
   for (const pid of await readdir('/proc')) {
@@ -120,7 +120,8 @@ async function start(plan: ClusterPlan, images: readonly string[], log: (line: s
     async () => (await kubectl`${kube} get --raw=/readyz`.nothrow()).stdout === 'ok',
   )
   step('kube-apiserver')
-  // Earlier they would run into "forbidden" while the built-in roles are made, and back off for seconds.
+  // These start only now. Earlier they would get "forbidden" while the built-in roles are being created, and back off
+  // for seconds.
   for (const name of ['kube-controller-manager', 'kube-scheduler', 'coredns'] as const) await controlComponent(name)
   await imported
   step('images')

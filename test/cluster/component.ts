@@ -1,4 +1,4 @@
-// A process of the harness: its log goes to a file, and it does not outlive the tests.
+// Runs a component, such as etcd, for the tests. Its log goes to a file, and it does not outlive the tests.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs'
 import { lessGoCollection } from '../../tools/go-collector.ts'
@@ -15,19 +15,19 @@ export interface ComponentProcess {
   log(): string
   /** Resolves when the process is gone. */
   kill(signal?: NodeJS.Signals): Promise<void>
-  /** SIGSTOP and SIGCONT: alive but silent. */
+  /** Freezing and thawing send SIGSTOP and SIGCONT. A frozen component is alive but does not answer. */
   freeze(): void
   thaw(): void
 }
 
-/** Starts `program`; nothing says yet that it works. `cwd` is where its relative paths lie. */
+/** Starts `program` in the folder `cwd`, and does not wait until it is ready. */
 export function startComponent(
   name: string,
   program: string,
   args: readonly string[],
   { cwd, logFile }: { cwd: string; logFile: string },
 ): ComponentProcess {
-  // A test runner that is killed runs no clean-up: the kernel then ends what it started.
+  // A test runner that is killed cannot clean up, so the kernel is told to kill the component when its parent dies.
   const [command, ...before] = setpriv ? [setpriv, '--pdeathsig', 'KILL', '--', program] : [program]
   const log = openSync(logFile, 'a')
   const env = { ...process.env, ...lessGoCollection }

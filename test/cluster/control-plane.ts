@@ -18,7 +18,7 @@ export async function startControlPlane(
   definitions?: Parameters<typeof installDefinitions>[1],
 ): Promise<ApiTier> {
   const tier = await apiTier.up(options)
-  // Before the garbage collector starts: it looks for kinds when it does, and then every 30 s.
+  // The definitions come before the garbage collector, which looks for new kinds only at its start and then every 30 s.
   await installDefinitions(tier, definitions).catch(async error => {
     await tier.down()
     throw error

@@ -1,4 +1,4 @@
-// Our custom resource definitions on a server, ready to be used.
+// Installs our custom resource definitions on an API server, and waits until they can be used.
 
 import { customResourceDefinitions, fieldPolicies } from '../../tools/generate/crds.ts'
 import { testnetText } from '../fixtures/api/testnet-cases.ts'
@@ -8,7 +8,10 @@ import { until } from './until.ts'
 
 const path = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions'
 
-/** Applies them and waits until the server serves their kinds; several tests may do so at once. Throws with what the server refused. */
+/**
+ * Applies the definitions, and waits until the server serves their kinds. Several tests may do so at once. Throws if
+ * the server refuses one.
+ */
 export async function installDefinitions(
   address: ApiAddress,
   definitions = customResourceDefinitions(),
@@ -23,7 +26,7 @@ export async function installDefinitions(
     if (status >= 300) throw new Error(`${definition.metadata.name}: ${status} ${body.message}`)
     await until(`${definition.metadata.name} is established`, { withinMs: 20_000 }, async () => {
       const now = await askApi(address, at)
-      // Null until the server's controllers have said something.
+      // The conditions are null until the server's controllers have written a status.
       const conditions =
         (now.body.status as { conditions?: { type: string; status: string }[] | null })?.conditions ?? []
       const bad = conditions.find(({ type }) => type === 'NonStructuralSchema')

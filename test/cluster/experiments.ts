@@ -1,4 +1,5 @@
-// Experiments of a case on one of its testnets: applied, followed until they are in force, and to their end.
+// Applies the experiments of a test case to one of its testnets, and waits until their faults are in force or until
+// they end.
 
 import { type ExperimentStatus, endPhases } from '../../api/cluster/status.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
@@ -22,7 +23,7 @@ export class Experiments {
     this.#testnet = testnet
   }
 
-  /** Of an attempt before this one nothing is left. */
+  /** Applies the experiment, after it has removed whatever an earlier attempt has left. */
   async apply(name: string, spec: Changes): Promise<void> {
     const { apiVersion, kind } = experiments
     const metadata = { namespace: this.#testnet.namespace, name }
@@ -40,7 +41,7 @@ export class Experiments {
     await change(experiments, { namespace: this.#testnet.namespace, name }, { spec: { abort: true } })
   }
 
-  /** Every fault is in force at all its targets. @throws Error when it ends before */
+  /** Waits until every fault is in force at all its targets. @throws Error if the experiment ends before that */
   async untilInForce(name: string, withinMs = 150_000): Promise<void> {
     await this.#testnet.until(`the faults of ${name} are in force`, withinMs, async () => {
       const now = await this.status(name)
@@ -71,7 +72,7 @@ export class Experiments {
     return record
   }
 
-  /** The recorded run that its runner kept. @throws Error when there is none */
+  /** Returns the record that the experiment's runner has stored. @throws Error if there is none */
   async record(name: string): Promise<RunRecord> {
     const { namespace } = this.#testnet
     const cluster = connect({ kubeconfig: given.kubeconfig, namespace }, 'trellis', {})
@@ -82,7 +83,7 @@ export class Experiments {
     return found.record
   }
 
-  /** The pods of its runners, whatever became of them. */
+  /** Returns the pods of the experiment's runners, in any phase. */
   async runners(name: string): Promise<Pod[]> {
     return await list(resources.pods, this.#testnet.namespace, `${EXPERIMENT_LABEL}=${name}`)
   }

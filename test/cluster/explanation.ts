@@ -1,4 +1,5 @@
-// What a failed wait shows: the Testnets of a namespace, their pods, what was said about them, and the operator's log.
+// Collects what a test prints when a wait fails: the Testnets of a namespace, their pods and events, and the operator's
+// log.
 import { $ } from 'zx'
 import { resource, resources } from '../../operator/runtime/resource.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
@@ -8,7 +9,7 @@ import { given } from './under-test.ts'
 
 const MAX_EVENTS = 25
 const MAX_LOG_LINES = 25
-/** Pods whose logs are shown. */
+/** The logs of at most this many pods are shown. */
 const MAX_LOGS = 3
 
 export async function stateOf(namespace: string): Promise<string> {

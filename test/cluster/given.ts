@@ -1,18 +1,19 @@
-// What a run gives its cases through their environment: a cluster, and what is to be installed on it.
+// The settings that main.ts passes to the test cases through their environment: a cluster, and the images to install on
+// it.
 import type { ClusterPlan } from './cluster-plan.ts'
 
 export interface Given {
   /** File of a kubeconfig for an administrator. */
   readonly kubeconfig: string
-  /** Programs. */
+  /** These are the paths of the two programs. */
   readonly kubectl: string
   readonly helm: string
   readonly nodeImage: string
-  /** A second name of a node image: what a rollout changes to. */
+  /** This is a second node image, to which the cases of rollouts change. */
   readonly nextNodeImage: string
   readonly operatorImage: string
   readonly agentImage: string
-  /** The cluster's nodes, when the harness made them: a case may kill, enter and boot those. */
+  /** This is set if the tests started the cluster themselves. A case may then kill, enter and boot its machines. */
   readonly machines: ClusterPlan | undefined
 }
 
@@ -27,7 +28,7 @@ export const variables = {
 } as const
 export const machineVariables = ['TRELLIS_CLUSTER_STATE', 'TRELLIS_CLUSTER_BINARIES', 'TRELLIS_CLUSTER_NODES'] as const
 
-/** The environment of the cases. */
+/** Returns the settings as environment variables for the cases. */
 export function asEnvironment({ machines, ...values }: Partial<Given>): Record<string, string> {
   const named = Object.entries(values).flatMap(([field, value]) =>
     value === undefined ? [] : [[variables[field as keyof typeof variables], value]],
@@ -42,13 +43,13 @@ export function asEnvironment({ machines, ...values }: Partial<Given>): Record<s
   }
 }
 
-/** Why nothing can be installed on the cluster; undefined when it can. */
+/** Returns why nothing can be installed on the cluster, or undefined if it can. */
 export function notInstallableWith(env: NodeJS.ProcessEnv): string | undefined {
   const missing = Object.values(variables).filter(name => !env[name])
   return missing.length === 0 ? undefined : `not set: ${missing.join(', ')}`
 }
 
-/** Why the cluster's machines cannot be touched; undefined when they can. */
+/** Returns why the cases may not touch the cluster's machines, or undefined if they may. */
 export const notOurMachinesWith = (env: NodeJS.ProcessEnv): string | undefined =>
   notInstallableWith(env) ??
   (machineVariables.every(name => env[name]) ? undefined : 'the cluster is not one that the harness made')

@@ -2,7 +2,10 @@ import { get } from 'node:https'
 
 const PROBE_MS = 5_000
 
-/** True when a GET of `url` with this bearer token is answered 200. The certificate is not looked at: it may be minutes old or not there yet. */
+/**
+ * Resolves with true if a GET of `url` with this bearer token gets the status 200. The server's certificate is not
+ * checked, because it may not have been written yet.
+ */
 export const answers = (url: string, token: string): Promise<boolean> =>
   new Promise(resolve => {
     const headers = { authorization: `Bearer ${token}` }

@@ -16,7 +16,10 @@ interface ImageConfig {
 export interface ImageContents {
   readonly root: string
   readonly config: ImageConfig
-  /** Digests of the configuration and of the layers, in order: what the image is, whatever it is called. */
+  /**
+   * These are the digests of the configuration and of the layers, in order. They identify the image whatever its name
+   * is.
+   */
   readonly digests: readonly string[]
   /** Paths from the root. */
   readonly files: readonly string[]

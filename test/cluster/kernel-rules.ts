@@ -1,4 +1,4 @@
-// The rules of the kernel in pods, read from their machine. For clusters that the harness made.
+// Reads the nftables rules of a pod from its machine. This works only in a cluster that the tests started themselves.
 import { $ } from 'zx'
 import { resources } from '../../operator/runtime/resource.ts'
 import { get, remove } from './cluster-api.ts'

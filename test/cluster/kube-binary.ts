@@ -1,5 +1,6 @@
-// The Kubernetes components of the tests, kept outside the repository so that all checkouts on a machine share them. They come
-// from conda-forge. Without micromamba, Go builds one binary that reads from the name it is started by which component it is.
+// Provides the Kubernetes components for the tests. They are cached outside the repository, so that all checkouts on a
+// machine share them. They come from conda-forge. Without micromamba, Go builds one binary, which acts as the component
+// under whose name it is started.
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { mkdir, rename, rm, symlink } from 'node:fs/promises'
@@ -62,7 +63,7 @@ function sourceKey(): string {
   return hash.digest('hex').slice(0, 16)
 }
 
-/** A build of these sources in the cache: by this Go when there is one, else by any. */
+/** Returns a cached build of these sources. If Go is installed, the build must be from that version of Go. */
 function cached(go: string | null): string | undefined {
   const root = cacheFolder()
   if (!existsSync(root)) return undefined
@@ -77,7 +78,8 @@ function cached(go: string | null): string | undefined {
  */
 export async function installedKubeBinaries(log: (line: string) => void = console.error): Promise<FoundBinaries> {
   const go = await goVersion()
-  // First, so that a machine on which the installation fails does not try it again for each test.
+  // The cached build is tried first, so that a machine on which the installation fails does not repeat it for each
+  // test.
   const built = cached(go)
   const installed = built ? { folder: built } : await condaPrograms(condaPackages, log)
   if ('folder' in installed) return installed
@@ -85,7 +87,10 @@ export async function installedKubeBinaries(log: (line: string) => void = consol
   return { missing: go === null ? `${none}; install micromamba or Go` : `${none}; \`npm run test:all\` makes one` }
 }
 
-/** The same, with a build by Go as the last resort. `log` receives a line before that, because it takes minutes. */
+/**
+ * Does what `installedKubeBinaries` does, but builds the components with Go as the last resort. `log` receives a line
+ * before that, because it takes minutes.
+ */
 export async function kubeBinaries(log: (line: string) => void): Promise<FoundBinaries> {
   const found = await installedKubeBinaries(log)
   const go = await goVersion()
@@ -112,7 +117,7 @@ async function build(folder: string): Promise<void> {
   const version = kubernetesVersion()
   try {
     await mkdir(partial, { recursive: true })
-    // GOFLAGS of the environment stand aside: with these flags the binary is the same wherever it is built.
+    // These flags replace the user's GOFLAGS, so that the binary is the same wherever it is built.
     const env = { ...process.env, CGO_ENABLED: '0', GOFLAGS: '-p=2 -buildvcs=false -mod=readonly' }
     const go = $({ cwd: source, env, quiet: true, timeout: MAX_BUILD_MS })
     await withTimeLimit(
@@ -130,7 +135,7 @@ async function build(folder: string): Promise<void> {
 
 /** Builds the program that holds a pod's namespaces open, which takes a second. @throws what Go says, or that there is none */
 export async function buildPause(target: string): Promise<void> {
-  // Outside the module, whose dependencies Go would download first.
+  // The build runs outside the Go module, because Go would otherwise download the module's dependencies first.
   const env = { ...process.env, CGO_ENABLED: '0', GO111MODULE: 'off', GOFLAGS: '' }
   await $({ cwd: join(source, 'pause'), env, quiet: true })`go build -trimpath -ldflags ${'-s -w'} -o ${target} main.go`
 }

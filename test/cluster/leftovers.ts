@@ -1,4 +1,4 @@
-// What a testnet left behind: every object, of every kind that the server knows, that carries its label.
+// Finds what a testnet has left behind: the objects that carry its label, of every kind that the server knows.
 import { TESTNET_LABEL } from '../../operator/build/names.ts'
 import { isNotFound } from '../../operator/runtime/api-error.ts'
 import { type ApiResource, type KubeObject, resource } from '../../operator/runtime/resource.ts'
@@ -10,7 +10,7 @@ interface ResourceList {
   readonly resources: readonly { name: string; kind: string; namespaced: boolean; verbs: readonly string[] }[]
 }
 
-/** Everything namespaced that can be listed, at the version the server prefers. */
+/** Returns all namespaced kinds that can be listed, each at the version that the server prefers. */
 async function namespacedKinds(): Promise<ApiResource[]> {
   const { groups } = await ask<{ groups: { preferredVersion: { groupVersion: string } }[] }>('/apis')
   const paths = ['/api/v1', ...groups.map(({ preferredVersion }) => `/apis/${preferredVersion.groupVersion}`)]
@@ -29,7 +29,10 @@ function noneWhenGone(error: unknown): undefined {
   if (!isNotFound(error)) throw error
 }
 
-/** `<plural>/<name>`, with a mark when it is being deleted. Of a namespace; of one testnet in it when named. */
+/**
+ * Lists the objects of a namespace, or of one testnet in it, as `<plural>/<name>`. An object that is being deleted is
+ * marked.
+ */
 export async function objectsOf(namespace: string, testnet?: string): Promise<string[]> {
   const selector = testnet === undefined ? TESTNET_LABEL : `${TESTNET_LABEL}=${testnet}`
   const found = await Promise.all(

@@ -12,7 +12,7 @@ import { clusterPrograms } from './cluster-programs.ts'
 import { asEnvironment, type Given, notInstallableWith, notOurMachinesWith } from './given.ts'
 import { prepared, programs, testImages } from './preparation.ts'
 
-/** So that packets between pods also cross machines. */
+/** The cluster has two nodes, so that some packets between pods cross machines. */
 const NODES = 2
 const [command, ...args] = process.argv.slice(2)
 const log = (line: string) => console.error(line)
@@ -41,7 +41,8 @@ else if (command === 'up') {
 } else if (command === 'down') await down()
 else if (command === 'test') {
   const kubeconfig = process.env.KUBECONFIG
-  // Images are whatever TRELLIS_NODE_IMAGE and its like name: that cluster has to have them, or a registry for them.
+  // With KUBECONFIG, variables such as TRELLIS_NODE_IMAGE name the images. That cluster must have them, or be able to
+  // pull them.
   if (kubeconfig) process.exitCode = await vitest({ kubeconfig, ...(await programs(log)) })
   else {
     // Ctrl-C reaches the tests too; they end, and the cluster is taken down after them.

@@ -1,16 +1,16 @@
-// The processes of a pod as the machine sees them, so that a case can kill a container as a crash would: without a word to
-// anybody. For clusters that the harness made.
+// Finds the processes of a pod on the machine, so that a case can kill a container without telling Kubernetes, as a
+// crash would. This works only in a cluster that the tests started themselves.
 import { readdir, readFile } from 'node:fs/promises'
 import { sendSignal } from '../../foundation/process/signals.ts'
 import type { ClusterPlan } from './cluster-plan.ts'
 
-/** Pids of the pod's processes but the one that holds its namespaces. */
+/** Returns the pids of the pod's processes, except for the pause process that holds its namespaces. */
 async function processesOf(plan: ClusterPlan, uid: string): Promise<number[]> {
   const found = await processesIn(plan, uid)
   return found.flatMap(({ pid, command }) => (command.startsWith('/pause') ? [] : [pid]))
 }
 
-/** All of the pod's processes, the one that holds its namespaces first. */
+/** Returns all processes of the pod. The pause process that holds its namespaces comes first. */
 export async function processesIn({ cgroup }: ClusterPlan, uid: string): Promise<{ pid: number; command: string }[]> {
   const pids = (await readdir('/proc')).filter(name => /^\d+$/.test(name))
   const found = await Promise.all(
@@ -26,7 +26,10 @@ export async function processesIn({ cgroup }: ClusterPlan, uid: string): Promise
   return found.flat().sort((a, b) => isHolder(b) - isHolder(a))
 }
 
-/** All of these pods at one moment, which it returns, milliseconds since the epoch. Those that run nothing are left out. */
+/**
+ * Kills the processes of all these pods at once, and returns that time in milliseconds since the epoch. Pods without a
+ * process are left out.
+ */
 export async function crashAll(plan: ClusterPlan, uids: readonly string[]): Promise<number> {
   const pids = (await Promise.all(uids.map(uid => processesOf(plan, uid)))).flat()
   // A short-lived child may have ended since, and the others end with the first process of their container.

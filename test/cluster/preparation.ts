@@ -1,4 +1,5 @@
-// What a run needs before its first case: images on every machine, and the programs that users have.
+// Prepares what the cases need: the images on every machine, and the programs that users have, such as kubectl and
+// Helm.
 import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -15,7 +16,7 @@ import { installedKubeBinaries, kubeBinaries } from './kube-binary.ts'
 
 type Logger = (line: string) => void
 
-/** The images of the bundles in dist/. They are cached. */
+/** Builds the images from the bundles in dist/, or takes them from the cache. */
 export async function testImages(log: Logger): Promise<Record<ImageName, BuiltImage>> {
   const [node, operator, agent] = await Promise.all([
     buildImage('node', { log }),
@@ -25,7 +26,7 @@ export async function testImages(log: Logger): Promise<Record<ImageName, BuiltIm
   return { node, operator, agent }
 }
 
-/** Loads the images into every machine of the cluster, and a second one of the node for rollouts. */
+/** Loads the images into every machine of the cluster, together with a second node image for rollouts. */
 async function imagesOn(
   plan: ClusterPlan,
   log: Logger,
@@ -42,7 +43,7 @@ async function imagesOn(
 
 const size = (bytes: number): string => `${(bytes / 2 ** 20).toFixed(1)} MiB`
 
-/** What is tested on a cluster that the harness made. */
+/** Prepares a cluster that the tests started themselves, and returns the settings for its cases (given.ts). */
 export async function prepared({ plan, kubeconfig }: Cluster, log: Logger): Promise<Partial<Given>> {
   const images = await imagesOn(plan, log)
   return { kubeconfig, machines: plan, ...images, ...(await programs(log)) }

@@ -1,5 +1,5 @@
-// Testnets of a case: each case has a namespace of its own, applies Testnets there, and waits for what they become. When
-// a deadline passes, everything that could explain it is shown.
+// Each test case has its own namespace, applies Testnets there, and waits for their conditions. When a wait times out,
+// the test prints everything that could explain it.
 
 import type { TestnetStatus } from '../../api/cluster/status.ts'
 import type { NodeStatus } from '../../api/observing/observation.ts'
@@ -13,12 +13,12 @@ import { until } from './until.ts'
 
 export const testnetKind = resource<StoredTestnet>('trellis.dev/v1alpha1', 'Testnet', 'testnets')
 
-/** What a small testnet says besides its groups; an hour of blocks takes half an hour. */
+/** A small testnet has these settings besides its groups. They make blocks and checkpoints come quickly. */
 export const quick = { chain: { blockInterval: '500ms', finality: { checkpointInterval: 4 } } }
 export const boot = { name: 'boot', role: 'bootstrap' } as const
 export const miners = (count: number, more: Changes = {}) => ({ name: 'miner', role: 'miner', count, ...more })
 
-/** On the namespaces of cases. */
+/** This label marks the namespaces of the cases. */
 export const CASE_LABEL = 'trellis.test/case'
 
 export class TestNamespace {
@@ -40,7 +40,7 @@ export class TestNamespace {
     return new TestNamespace(full)
   }
 
-  /** Creates a Testnet of these groups; `spec` may say more. */
+  /** Creates a Testnet with these groups. `spec` adds further fields. */
   async testnet(name: string, groups: readonly object[], spec: Changes = {}): Promise<RunningTestnet> {
     const { apiVersion, kind } = testnetKind
     const body = { apiVersion, kind, metadata: { name, namespace: this.name }, spec: { ...quick, groups, ...spec } }
@@ -48,12 +48,15 @@ export class TestNamespace {
     return this.running(name)
   }
 
-  /** One that somebody else applied. */
+  /** Returns a handle for a Testnet that was applied in another way. */
   running(name: string): RunningTestnet {
     return new RunningTestnet(this.name, name)
   }
 
-  /** Resolves when nothing runs in it. The namespace itself takes longer; cases/afterwards.test.ts checks that it goes. */
+  /**
+   * Deletes the namespace, and resolves when nothing runs in it. The namespace itself takes longer to go, which
+   * cases/afterwards.test.ts checks.
+   */
   async remove(): Promise<void> {
     await remove(resources.namespaces, { name: this.name })
     // Kubernetes waits five seconds before it begins to empty a namespace.
@@ -87,12 +90,12 @@ export class RunningTestnet {
     return (await this.stored()).status ?? {}
   }
 
-  /** Merge patch of the spec. */
+  /** Applies a merge patch to the spec. */
   async change(spec: Changes): Promise<void> {
     await change(testnetKind, this, { spec })
   }
 
-  /** The same groups, as `edit` makes them. */
+  /** Replaces each group with what `edit` returns for it. */
   async changeGroups(edit: (group: Testnet['spec']['groups'][number]) => object): Promise<void> {
     const { spec } = await this.stored()
     await this.change({ groups: (spec as Testnet['spec']).groups.map(edit) })
@@ -107,7 +110,7 @@ export class RunningTestnet {
     return await until(`${what} (${this.namespace}/${this.name})`, { withinMs, everyMs: 200, describe }, condition)
   }
 
-  /** Its condition of that type says so of the Testnet as it is now. */
+  /** Waits until the condition has this status for the Testnet's current spec. */
   async untilCondition(type: string, status: 'True' | 'False' | 'Unknown', withinMs: number, reason?: string) {
     return await this.until(`${type} is ${status}${reason ? ` for ${reason}` : ''}`, withinMs, async () => {
       const stored = await this.stored()
@@ -121,7 +124,7 @@ export class RunningTestnet {
     })
   }
 
-  /** Ready, with all conditions that sum up to it, and every node that it wants. */
+  /** Waits until the Testnet is Ready, with all conditions that make up Ready, and with all its nodes. */
   async untilReady(withinMs = 60_000): Promise<TestnetStatus> {
     await this.untilCondition('Ready', 'True', withinMs)
     return await this.status()
@@ -136,7 +139,7 @@ export class RunningTestnet {
     return await get(resources.pods, { namespace: this.namespace, name: podName(this.name, node) })
   }
 
-  /** JSON of a node's HTTP API, through the API server. */
+  /** Returns the JSON at a path of a node's HTTP API, read through the API server. */
   async node<T>(node: string, path: string, withinMs?: number): Promise<T> {
     const pod = `${podName(this.name, node)}:17402`
     return await ask<T>(`/api/v1/namespaces/${this.namespace}/pods/${pod}/proxy${path}`, withinMs)

@@ -11,7 +11,7 @@ import { given } from './under-test.ts'
 const repository = resolve(import.meta.dirname, '../..')
 
 export interface Shell {
-  /** Runs a line; what it prints. @throws ProcessOutput when it fails */
+  /** Runs a line in the shell, and returns its output. @throws ProcessOutput if it fails */
   type(line: string): Promise<ProcessOutput>
   remove(): Promise<void>
 }
@@ -21,7 +21,7 @@ export async function shellIn(namespace: string): Promise<Shell> {
   await mkdir(join(home, 'programs'))
   for (const [name, program] of Object.entries({ kubectl: given.kubectl, helm: given.helm }))
     await symlink(program, join(home, 'programs', name))
-  // What is typed writes where it stands, and not into the repository.
+  // The shell has its own folder with links into the repository, so that commands write no files into the repository.
   for (const name of ['bin', 'charts', 'examples']) await symlink(join(repository, name), join(home, name))
   const kubeconfig = join(home, 'kubeconfig')
   await writeFile(kubeconfig, inNamespace(await readFile(given.kubeconfig, 'utf8'), namespace), { mode: 0o600 })
@@ -31,7 +31,7 @@ export async function shellIn(namespace: string): Promise<Shell> {
   const path = [join(home, 'programs'), join(repository, 'bin'), process.env.PATH].join(delimiter)
   const env = { ...process.env, PATH: path, KUBECONFIG: kubeconfig, NO_COLOR: '1', TRELLIS_LOAD_WITH: load }
   const run = $({ cwd: home, env, quiet: true, timeout: 240_000 })
-  // Only the harness's own nodes can be loaded.
+  // Images can be loaded only into a cluster that the tests started themselves.
   const more = `--values ${file}${given.machines ? '' : ' --no-images'}`
   return {
     type: line => run`bash -c ${line.startsWith('bin/trellis install') ? `${line} ${more}` : line}`,

@@ -1,4 +1,4 @@
-// What this run was given, read from the environment (given.ts).
+// The cluster and the images under test, as read from the environment (given.ts).
 import { planCluster } from './cluster-plan.ts'
 import { type Given, machineVariables, notInstallableWith, notOurMachinesWith, variables } from './given.ts'
 

@@ -2,13 +2,14 @@
 import { setTimeout as delay } from 'node:timers/promises'
 
 /**
- * Limits are those of an idle machine. A machine that others use too gets several times as long, because the limits only end
- * waits for what never comes: a test that measures a duration asserts it.
+ * Deadlines are written for an idle machine, and a busy machine gets up to this many times as long. That is safe
+ * because a deadline only ends the wait for something that never comes. A test that measures a duration asserts it
+ * separately.
  */
 const PATIENCE = 3
 
 export interface Wait {
-  /** On an idle machine. */
+  /** This is the deadline on an idle machine. */
   readonly withinMs: number
   readonly everyMs?: number
   /** What to show when the deadline passes: the end of a log, the last state. */
@@ -16,8 +17,8 @@ export interface Wait {
 }
 
 /**
- * The condition's first value that is neither false, null nor undefined.
- * @throws Error with `what` and the state when the deadline passes; errors of the condition are passed on.
+ * Polls the condition, and returns its first value that is neither false, null nor undefined.
+ * @throws Error with `what` and the state when the deadline passes. Errors of the condition are passed on.
  */
 export async function until<T>(
   what: string,

@@ -10,7 +10,7 @@ const alone = ['quickstart', 'chaos-partition', 'attach', 'sites', 'chain-life']
 const together = ['clients', 'inside-nodes', 'results', 'faults', 'one-verdict']
 /** One case stops the store of results for a minute. The others run no experiment, so they do not miss it. */
 const withoutStore = ['life', 'images', 'store-outage', 'platform', 'causes', 'registry']
-/** It looks back at the whole run. */
+/** This case checks what the whole run has left behind. */
 const last = ['afterwards']
 
 const files = (names: readonly string[]): string[] => names.map(name => `cases/${name}.test.ts`)
@@ -46,7 +46,7 @@ export default defineConfig({
         ...commonOptions,
         ...phase,
         root: 'test/cluster',
-        // Of order 0, what has one worker would run after all others.
+        // The order starts at 1, because Vitest runs a project with the order 0 and one worker after all others.
         sequence: { groupOrder: index + 1 },
         testTimeout: 600_000,
         hookTimeout: 600_000,

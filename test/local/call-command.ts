@@ -7,7 +7,7 @@ import type { CommandLine, Outcome } from './command-line.ts'
 
 type Place = Pick<CommandLine, 'folder' | 'home'> & Partial<Pick<CommandLine, 'env'>>
 
-/** A call changes the working directory and takes standard error. */
+/** Calls run one at a time, because each changes the working directory and captures stderr. */
 const oneAtATime = pLimit(1)
 
 /** Runs a command that starts no testnet on this machine. */
@@ -18,7 +18,7 @@ async function call({ folder, home, env }: Place, args: readonly string[]): Prom
   const asLine = (text: string): string => (text.endsWith('\n') ? text : `${text}\n`)
   const before = process.cwd()
   process.chdir(folder)
-  // The display of progress writes there itself.
+  // The progress display writes directly to stderr.
   const progress = vi.spyOn(process.stderr, 'write').mockImplementation(text => {
     output.stderr += text
     return true

@@ -20,7 +20,7 @@ export interface Outcome {
 export interface Started {
   readonly child: ChildProcess
   readonly ended: Promise<Outcome>
-  /** What was written so far. */
+  /** Returns what the command has written so far. */
   output(): Outcome
 }
 
@@ -36,13 +36,16 @@ export interface CommandLine {
   /** Text of a file in `folder`. */
   read(name: string): string
   start(args: readonly string[], more?: NodeJS.ProcessEnv): Started
-  /** In its own process group, as in a terminal: `process.kill(-pid)` reaches all of the command. */
+  /**
+   * Starts the command in its own process group, as a terminal does, so that `process.kill(-pid)` reaches all its
+   * processes.
+   */
   startAlone(args: readonly string[]): Started
   /** @throws Error after which the test is repeated, if the command prints the verdict of an overloaded run as JSON */
   run(...args: string[]): Promise<Outcome>
   /** Starts the testnet of this YAML in the background. @throws Error with what the command wrote when it fails */
   up(yaml: string): Promise<void>
-  /** A line for bash; `trellis` in it is the command. */
+  /** Starts a line in bash, in which `trellis` is the command under test. */
   shell(line: string): Started
   /** Takes every testnet down and removes everything. */
   remove(): Promise<void>
@@ -117,7 +120,10 @@ async function takeDownDirectly(home: string, name: string): Promise<void> {
   await takeDown(chooseTestnet(home, name), false, () => {})
 }
 
-/** A Testnet whose groups are `name: count`; groups behave as their names say (test/fixtures/stub-node.ts). */
+/**
+ * Returns the YAML of a Testnet with the groups `name: count`. The name of a group decides how its stub nodes behave
+ * (test/fixtures/stub-node.ts).
+ */
 export function testnetYaml(
   name: string,
   groups: Readonly<Record<string, number>>,

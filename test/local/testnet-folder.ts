@@ -21,7 +21,7 @@ export function temporaryRoot(): { root: string; remove: () => void } {
   return { root, remove: () => rmSync(root, { recursive: true, force: true }) }
 }
 
-/** Nodes behave as their names say: see test/fixtures/stub-node.ts. */
+/** Creates the folder of a testnet. The name of a node decides how it behaves (test/fixtures/stub-node.ts). */
 export async function makeTestnet(root: string, name: string, nodes: readonly string[]): Promise<TestnetRecord> {
   claimFolder(root, name)
   const folder = testnetFolder(root, name)
@@ -68,7 +68,10 @@ export async function makeTestnet(root: string, name: string, nodes: readonly st
   return record
 }
 
-/** The condition's first value that is neither false nor undefined. @throws Error with what `describe` returns */
+/**
+ * Polls the condition, and returns its first value that is neither false nor undefined.
+ * @throws Error with the text of `describe` when the deadline passes
+ */
 export async function eventually<T>(
   condition: () => T | undefined | false | Promise<T | undefined | false>,
   describe: () => unknown,

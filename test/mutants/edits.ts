@@ -1,4 +1,5 @@
-// Changes of a recorded run that add a doubt which has nothing to do with its bug. A run that fails must also fail after them.
+// Edits of a recorded run that add a reason for doubt, such as a busy machine, which has nothing to do with the planted
+// bug. A run that fails must still fail after each edit.
 import { shutdownOf } from '../../api/observing/node-exit.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { changeAt } from '../../chaos/history/nodes/interruptions.ts'

@@ -1,10 +1,10 @@
-// Bugs to plant in our own node, as changes of its source. Those with a commit take back the core of that fix. The others are
-// invented, because most fixes of the history concern limits and costs that no verdict shows.
+// Bugs to plant in the built-in node, as edits of its source. A bug that names a commit reverts the core of that fix.
+// The others are invented, because most past fixes concern limits and costs that no verdict shows.
 
 export interface NodeBug {
   readonly what: string
   readonly reverts?: string
-  /** The file below node/, a text that it has once, and its replacement. */
+  /** The edit has a file below node/, a text that occurs exactly once in it, and the replacement for that text. */
   readonly edit: readonly [file: string, sound: string, planted: string]
 }
 

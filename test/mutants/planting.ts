@@ -1,4 +1,4 @@
-// How a bug gets into a sound node: it replaces some of its methods.
+// Plants a bug in a sound node, which is a node without bugs, by replacing some of its methods.
 import type { Finding } from '../../api/results/verdict.ts'
 import type { Block } from './chain/block.ts'
 import type { Lottery } from './chain/lottery.ts'

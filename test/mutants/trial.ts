@@ -1,4 +1,5 @@
-// One live run: four validators of the test chain, and a shortened experiment of the library with default limits.
+// Runs one trial: four live validators of the test chain go through a shortened ready-made experiment with the default
+// limits.
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'yaml'
@@ -17,7 +18,7 @@ const NODES = 4
 const LOAD_RATE = 5
 /** Writes per second for a rare bug: few for a small record, and enough for 10,000 operations in a short run. */
 const WRITE_RATES = { usual: 30, busy: 300 }
-/** Fewer than a fault lasts. */
+/** A node that prunes keeps this many blocks, which is fewer than the chain makes during a fault. */
 const KEPT_BLOCKS = 16
 /** The chain begins this long after the runner waits for a steady state, so that the first samples show no block. */
 const FIRST_BLOCK_MS = 1_000
@@ -32,13 +33,16 @@ const promises: Readonly<Record<Style, Partial<ChainPromises>>> = {
 export interface Trial {
   readonly style: Style
   readonly experiment: string
-  /** The sound chain when absent. */
+  /** This names the planted bug. Without one, the chain is sound. */
   readonly bug?: string
   /** Whether the nodes serve only their last blocks. */
   readonly prunes?: boolean
   /** Whether they connect without relays where the machine allows it, as the nodes of a user do. */
   readonly isDirect?: boolean
-  /** With it, so many transactions a second write keys, which are read and looked up. Rare bugs have a default. */
+  /**
+   * If this is set, that many transactions a second write keys, which are then read and looked up. Rare bugs have a
+   * default.
+   */
   readonly writeRate?: number
 }
 

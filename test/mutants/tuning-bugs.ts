@@ -1,4 +1,5 @@
-// The bugs of the style `rounds` on which the search was tuned. Their author knew how it draws faults, so they score nothing.
+// The bugs of the style `rounds` on which the search was tuned. Their author knew how the search draws faults, so
+// finding them does not count in the benchmark.
 import type { Planted } from './planting.ts'
 
 export const tuningBugs: Readonly<Record<string, Planted>> = {

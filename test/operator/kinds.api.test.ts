@@ -66,6 +66,12 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
     expect(status, body.message).toBe(201)
   })
 
+  test.each([[5], [true], [['cometbft']]])('the server refuses `client: %j`', async client => {
+    const [document] = parseAllDocuments(withClient(client))
+    const { body } = await create(document!.toJS(), 'Testnet')
+    expect(body.message).toMatch(/client must be the name of a preset or an object/)
+  })
+
   test.each(withPresetFile)('%s is refused with the way to resolve it, and taken once it is resolved', async file => {
     const [, written] = documents.find(([name]) => name === file)!
     expect((await create(written, 'Testnet')).body.message).toMatch(

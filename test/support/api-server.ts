@@ -1,5 +1,5 @@
-// For tests of the operator's runtime: a namespace of their own on the API server that all files of a run share, reached
-// directly and through a fault proxy.
+// Gives a test of the operator's runtime its own namespace on the API server that all test files share. The test
+// reaches the server both directly and through a proxy that injects faults.
 import { randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
@@ -22,9 +22,9 @@ export function apiOf(kubeconfig: string): Api {
 export interface TestNamespace {
   readonly namespace: string
   readonly proxy: FaultProxy
-  /** Through the proxy. */
+  /** This client goes through the proxy. */
   readonly api: Api
-  /** Without the proxy. */
+  /** This client bypasses the proxy. */
   readonly direct: Api
   readonly writer: Writer
   /** Writes a ConfigMap without the proxy. */

@@ -7,7 +7,7 @@ import { createOnce } from '../../foundation/exclusively.ts'
 import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
 import { hasApt, unpack } from '../../tools/debian-packages.ts'
 
-/** A working package server delivers the largest of our packages in less. */
+/** A working package server delivers the largest of our packages in less than this time. */
 const MAX_FETCH_MS = 5 * 60_000
 /** The name of a folder has at most 255 bytes. */
 const MAX_NAME_CHARS = 200
@@ -15,8 +15,8 @@ const MAX_NAME_CHARS = 200
 export type FoundPackages = { readonly folder: string } | { readonly missing: string }
 
 /**
- * A folder of the cache with these packages unpacked: `<folder>/usr/bin/...`. `missing` says why there is none. Calls `log`
- * before a download.
+ * Returns a folder of the cache in which these packages are unpacked, as in `<folder>/usr/bin/...`. If that fails,
+ * `missing` says why. Calls `log` before a download.
  */
 export async function cachedPackages(
   packages: readonly string[],

@@ -1,17 +1,17 @@
-// Seeds of campaigns: a few in every test run, all with TRELLIS_CAMPAIGN=full. A failure names its seed;
-// TRELLIS_SEED=<seed> runs that one alone.
+// A campaign is a test that repeats with many random seeds. An ordinary test run uses a few of them, and
+// TRELLIS_CAMPAIGN=full uses all. A failure names its seed, and TRELLIS_SEED=<seed> runs only that one.
 import { seededRng, shuffled } from '../../foundation/math/random.ts'
 
 const { TRELLIS_CAMPAIGN, TRELLIS_SEED } = process.env
 export const isFull = TRELLIS_CAMPAIGN === 'full'
 
-/** Seeds `<name>-0` and so on: `few` of them, or `many`. */
+/** Returns the seeds `<name>-0`, `<name>-1` and so on: `many` in a full campaign, and otherwise `few`. */
 export function seeds(name: string, few: number, many: number): string[] {
   if (TRELLIS_SEED) return TRELLIS_SEED.startsWith(`${name}-`) ? [TRELLIS_SEED] : []
   return Array.from({ length: isFull ? many : few }, (_, index) => `${name}-${index}`)
 }
 
-/** Some of the cases, drawn by the seed; all of them in a full campaign. */
+/** Returns `few` of the cases, drawn by the seed, or all of them in a full campaign. */
 export const sample = <T>(cases: readonly T[], few: number, seed: string): T[] =>
   isFull ? [...cases] : shuffled([...cases], seededRng(seed)).slice(0, few)
 

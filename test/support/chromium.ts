@@ -1,4 +1,4 @@
-// The Chromium of this machine, headless and driven by Playwright: pages as people see them.
+// Drives this machine's Chromium headlessly through Playwright, so that tests see pages as people do.
 import { accessSync, constants } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { type BrowserContext, chromium } from 'playwright-core'
@@ -7,7 +7,10 @@ const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-s
 const START_TIMEOUT_MS = 90_000
 const CALL_TIMEOUT_MS = 60_000
 
-/** Path of a Chromium of this machine; undefined when there is none. CHROMIUM names one that lies elsewhere. */
+/**
+ * Returns the path of Chromium, or undefined if it is not installed. The variable CHROMIUM can name one in an unusual
+ * place.
+ */
 export function findChromium(): string | undefined {
   const folders = (process.env.PATH ?? '').split(delimiter)
   const candidates = [process.env.CHROMIUM, ...NAMES.flatMap(name => folders.map(folder => join(folder, name)))]
@@ -35,11 +38,11 @@ export interface View {
 }
 
 export interface Page {
-  /** What the page asked for, itself included. */
+  /** These are the URLs that the page has requested, including its own. */
   readonly requests: readonly string[]
-  /** Errors and broken policies that it reported. */
+  /** These are the errors and the violations of security policies that the page has reported. */
   readonly complaints: readonly string[]
-  /** Of the binary messages that its WebSockets have sent and received. */
+  /** Returns the size of all binary messages that the page's WebSockets have sent and received. */
   binaryBytes(): number
   look(view: View): Promise<void>
   /** The value of an expression in the page, as JSON. */
@@ -47,7 +50,7 @@ export interface Page {
   /** Clicks with the mouse in the middle of an element. */
   click(selector: string): Promise<void>
   press(key: string): Promise<void>
-  /** Into the field that has the focus. */
+  /** Types the text into the field that has the focus. */
   type(text: string): Promise<void>
   close(): Promise<void>
   pdf(): Promise<Buffer>
@@ -55,7 +58,7 @@ export interface Page {
 
 export interface Chromium {
   open(url: string): Promise<Page>
-  /** Of all its processes. */
+  /** Returns the pids of all processes of the browser. */
   pids(): Promise<number[]>
   close(): Promise<void>
 }

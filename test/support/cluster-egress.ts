@@ -1,6 +1,6 @@
-// Connects a test's API server to simulated pods and kubelets. An API server proxies to addresses that pods have,
-// and no pod may have one of loopback; so its connections into the cluster go through a CONNECT proxy (an egress selector),
-// which knows that an address of TEST-NET-1 is a port here.
+// Connects a test's API server to simulated pods and kubelets. An API server proxies only to the addresses of pods, and
+// a pod may not have a loopback address. So its connections into the cluster go through a CONNECT proxy (an egress
+// selector), which maps addresses of TEST-NET-1 to ports on loopback.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { connect, type Socket } from 'node:net'
@@ -19,9 +19,9 @@ const RESULTS_PORT = 8083
 
 export interface ClusterEgress {
   readonly apiServerArgs: readonly string[]
-  /** `192.0.2.1:8082` -> port on 127.0.0.1 */
+  /** Maps an address such as `192.0.2.1:8082` to a port on 127.0.0.1. */
   readonly routes: Map<string, number>
-  /** What was connected to, in order. */
+  /** These are the addresses to which the API server has connected, in order. */
   readonly asked: readonly string[]
   close(): Promise<void>
 }
@@ -129,7 +129,7 @@ async function serviceWithPod(
     body: { status: { podIP: POD_ADDRESS, podIPs: [{ ip: POD_ADDRESS }], phase: 'Running' } },
     signal: never,
   })
-  // The API server proxies to addresses of pods only, and looks whether they are.
+  // The API server proxies only to the addresses of pods, and checks that the pod exists.
   const addresses = [{ ip: POD_ADDRESS, targetRef: { kind: 'Pod', name, namespace } }]
   await post('endpoints', { apiVersion: 'v1', kind: 'Endpoints', metadata, subsets: [{ addresses, ports }] })
 }

@@ -7,7 +7,7 @@ import { exclusively } from '../../foundation/exclusively.ts'
 import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
 import type { FoundPackages } from './cached-packages.ts'
 
-/** Several times what a slow connection needs for Kubernetes, the largest. */
+/** This is several times what a slow connection needs for Kubernetes, the largest package. */
 const MAX_INSTALL_MS = 10 * 60_000
 
 /**

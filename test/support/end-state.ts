@@ -1,4 +1,5 @@
-// The objects of a testnet without what differs between runs: equal end states give equal text.
+// Prints the objects of a testnet without the fields that differ between runs, so that equal end states give equal
+// text.
 
 import { ADMIN_TOKEN } from '../../operator/build/configuration.ts'
 import { INTENT_ANNOTATION } from '../../operator/runtime/drift.ts'
@@ -28,7 +29,7 @@ export async function endState(net: TestnetHandle): Promise<string[]> {
   return lines.map(line => hide(line.replace(/"[A-Za-z0-9+/]{16,}={0,2}"/g, decoded))).sort()
 }
 
-/** Secrets in base64 would hide what differs in them. */
+/** Decodes the value of a Secret, because base64 would hide where two values differ. */
 const decoded = (text: string): string => {
   const plain = Buffer.from(text.slice(1, -1), 'base64').toString('utf8')
   return /^[\x20-\x7e]+$/.test(plain) ? JSON.stringify(plain) : text

@@ -7,7 +7,7 @@ import { type Rng, seededRng } from '../../foundation/math/random.ts'
 
 export interface Upstream {
   readonly url: string
-  /** PEM */
+  /** This is the certificate of the server's CA, as PEM. */
   readonly ca: string
   readonly token: string
 }
@@ -17,35 +17,35 @@ export interface Seen {
   readonly path: string
   readonly query: URLSearchParams
   readonly watch: boolean
-  /** Of performance.now(), when the request came. */
+  /** This is the value of `performance.now()` when the request arrived. */
   readonly at: number
   /** The server's answer; undefined until it answers, or when the request did not reach it. */
   status?: number
 }
 
 export type Fault =
-  /** Answered here; the server never sees it. */
+  /** The proxy answers with an error, and the server never sees the request. */
   | { readonly kind: 'fail'; readonly status: number; readonly retryAfter?: string }
   | { readonly kind: 'delay'; readonly ms: number }
   /** The connection ends without an answer, before the server sees the request or after it has answered. */
   | { readonly kind: 'cut'; readonly server: 'untouched' | 'served' }
-  /** Half-open: the request is taken, and nothing ever comes back. */
+  /** The connection is half-open: the proxy accepts the request, and never answers. */
   | { readonly kind: 'silence' }
-  /** Every event of a watch comes after the one that follows it. */
+  /** The events of a watch are swapped in pairs. */
   | { readonly kind: 'reorder' }
   /** A GET is answered as it was the first time. */
   | { readonly kind: 'stale' }
-  /** Asks the server for something else. */
+  /** The proxy changes the query before it forwards the request. */
   | { readonly kind: 'rewrite'; readonly query: Readonly<Record<string, string>> }
 
 export interface Rule {
   readonly match: (seen: Seen) => boolean
   readonly fault: Fault
-  /** How many requests it hits; all when absent. */
+  /** The rule applies to this many requests, or to all if this is absent. */
   readonly times?: number
 }
 
-/** Requests that are remembered. */
+/** The proxy remembers at most this many requests. */
 const MAX_SEEN = 100_000
 
 interface Open {
@@ -91,7 +91,7 @@ export class FaultProxy {
     })
   }
 
-  /** Adds a rule; the first that matches is applied. Returns what removes it. */
+  /** Adds a rule, and returns a function that removes it. Of several rules that match a request, the first applies. */
   inject(rule: Rule): () => void {
     const entry = { rule, left: rule.times ?? Number.POSITIVE_INFINITY }
     this.#rules.push(entry)
@@ -126,7 +126,10 @@ export class FaultProxy {
     return hit.length
   }
 
-  /** Requests other than GET and dry runs. Each counts when it arrives, because others can read what it wrote before its answer is here. */
+  /**
+   * Returns the requests other than GETs and dry runs. A write counts as soon as it arrives, because others can read
+   * its effect before its response is back.
+   */
   writes(): Seen[] {
     return this.requests.filter(({ method, query }) => method !== 'GET' && !query.has('dryRun'))
   }

@@ -1,4 +1,4 @@
-// Looks into the verdict of a run.
+// Reads the findings and remarks of a verdict, for assertions.
 
 import type { Finding, Verdict } from '../../api/results/verdict.ts'
 

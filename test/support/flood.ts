@@ -1,4 +1,5 @@
-// Floods from a stranger, for the tests of hostile peers and for their benchmark.
+// Floods a built-in node with messages from a dishonest peer (stranger.ts), for the tests of hostile peers and their
+// benchmark.
 import { randomBytes } from 'node:crypto'
 import { setTimeout as delay, setImmediate } from 'node:timers/promises'
 import { encodeBody, encodeVote, fromHex, genesisBlock } from '../../node/chain/index.ts'

@@ -22,7 +22,7 @@ export function entriesOf(record: RunRecord): JournalEntry[] {
   } = others
   const enteredAt = (name: string): number => phases.find(({ phase }) => phase === name)?.at ?? Infinity
   const dated: Dated[] = [[enteredAt('inject'), { kind: 'facts', facts: { steady } }]]
-  /** Keeps the order of a list, whose times may go back a little. */
+  /** Adds the entries of a list in the list's own order, even where its times go back a little. */
   const add = <T>(items: Iterable<T>, date: (item: T) => Dated): void => {
     let latest = 0
     for (const [at, entry] of Array.from(items, date)) {

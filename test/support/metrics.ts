@@ -1,4 +1,4 @@
-// A node's /metrics as numbers.
+// Scrapes a node's /metrics, and returns the values as numbers.
 
 export type ReadMetric = (name: string, labels?: Readonly<Record<string, string>>) => number
 
@@ -9,7 +9,10 @@ export async function series(statusUrl: string): Promise<string[]> {
   return lines.map(line => line.slice(0, line.lastIndexOf(' ')))
 }
 
-/** Scrapes once. The function returned sums the series of a metric that have these labels; 0 when there is none. */
+/**
+ * Scrapes once, and returns a function that sums the series of a metric which have the given labels. The sum of no
+ * series is 0.
+ */
 export async function scrape(statusUrl: string): Promise<ReadMetric> {
   const response = await fetch(`${statusUrl}/metrics`, { signal: AbortSignal.timeout(10_000) })
   const lines = (await response.text()).split('\n')

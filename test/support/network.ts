@@ -30,7 +30,7 @@ export interface TestNode {
   readonly client: NodeClient
   readonly peer: LinkPeer
   readonly dataDir: string
-  /** Of its configuration, in the order in which they are given. */
+  /** These are the node's configuration files, in the order in which it gets them. */
   readonly files: readonly string[]
   process: ChildProcess | undefined
 }
@@ -38,11 +38,11 @@ export interface TestNode {
 export interface NetworkOptions {
   /** Changes a node's configuration before it is written. */
   readonly configure?: (config: NodeConfig) => NodeConfig
-  /** Configurations in layers as a cluster has them, instead of one `config.json` a node. */
+  /** If true, each configuration is split into layers, as in a cluster. Otherwise each node has one `config.json`. */
   readonly layered?: boolean
   /** Flags of Node itself. */
   readonly execArgv?: readonly string[]
-  /** The folder of another build, whose nodes run instead. */
+  /** If this is set, the nodes come from the build in this folder. */
   readonly checkout?: string
   readonly env?: NodeJS.ProcessEnv
 }
@@ -116,7 +116,7 @@ export class Network {
     await Promise.all(wanted.map(name => this.ready(name)))
   }
 
-  /** Starts a process; it may still fail. `flags` are those of Node itself. */
+  /** Starts a node without waiting until it is ready. `flags` are options of Node.js. */
   launch(name: string, flags = this.#options.execArgv ?? []): Promise<void> {
     return this.#spawn(this.node(name), flags)
   }
@@ -175,8 +175,8 @@ export class Network {
   }
 
   /**
-   * Cuts the two groups off from each other. Returns what ends the cut: a test does that when it has seen what it waits for,
-   * which takes longer on a busy machine.
+   * Cuts the two groups off from each other, and returns a function that ends the cut. The cut has no fixed duration,
+   * because what a test waits for takes longer on a busy machine.
    */
   async cut(
     id: string,
@@ -239,7 +239,7 @@ export class Network {
   }
 }
 
-/** One file a node. Returns the files of each. */
+/** Writes one file for each node, and returns the files by node. */
 async function writeWhole(directory: string, configs: readonly NodeConfig[]): Promise<Map<string, string[]>> {
   const files = new Map<string, string[]>()
   for (const config of configs) {
@@ -251,7 +251,7 @@ async function writeWhole(directory: string, configs: readonly NodeConfig[]): Pr
   return files
 }
 
-/** Four files a node; the first two are shared. Returns the files of each. */
+/** Writes four files for each node, of which the first two are shared. Returns the files by node. */
 async function writeLayers(directory: string, configs: readonly NodeConfig[]): Promise<Map<string, string[]>> {
   const layers = splitLayers(configs)
   const files = new Map<string, string[]>()
@@ -274,7 +274,10 @@ async function writeLayers(directory: string, configs: readonly NodeConfig[]): P
   return files
 }
 
-/** Returns how long the condition took, in milliseconds. @throws Error with the state of `describe` after `withinMs` */
+/**
+ * Waits for the condition, and returns how many milliseconds that took.
+ * @throws Error with the text of `describe` after `withinMs`
+ */
 export async function until(
   what: string,
   withinMs: number,
@@ -296,7 +299,7 @@ export const describeStatuses = (statuses: readonly NodeStatus[]): string =>
     )
     .join('\n')
 
-/** Whether all have the same block at the height of the lowest head. */
+/** Returns whether all nodes have the same block at the height of the lowest head. */
 export function agree(statuses: readonly NodeStatus[]): boolean {
   const lowest = Math.min(...statuses.map(({ head }) => head.height))
   const hashes = new Set(statuses.map(status => status.recent.find(({ height }) => height === lowest)?.hash))

@@ -1,4 +1,5 @@
-// The events of all nodes of a network during a test or a benchmark, in one list. Processes of one machine share the clock.
+// Collects the events of all nodes of a network in one list, for a test or a benchmark. Their times can be compared,
+// because the nodes share one machine's clock.
 import { createParser } from 'eventsource-parser'
 import type { NodeEvent } from '../../api/observing/observation.ts'
 import type { Network, TestNode } from './network.ts'

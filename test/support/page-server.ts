@@ -22,7 +22,10 @@ export async function reportAddress(address: URL, experiment: string): Promise<U
   return new URL((await greeting().finally(close)).reports + experiment, address)
 }
 
-/** Sends the request after the first picture. `address` has the token. Rejects with the server's reason. */
+/**
+ * Waits for the server's first snapshot of the testnet, and then sends the request. `address` has the token. Rejects
+ * with the server's reason.
+ */
 export async function askPageServer(address: URL, request: PageRequest): Promise<unknown> {
   const { greeting, picture, call, close } = connectAsPage(address)
   try {

@@ -25,15 +25,15 @@ import { castVotes, makeBlock, signTransaction, type TestKey } from '../fixtures
 
 export interface PreparedOptions {
   readonly blocks: number
-  /** Signed transfers in every block, from the 64 funded accounts in turn. @default 0 */
+  /** Every block has this many signed transfers, from the 64 funded accounts in turn. @default 0 */
   readonly transactionsPerBlock?: number
-  /** Of each transfer. @default 0 */
+  /** Each transfer has a payload of this size. @default 0 */
   readonly payloadBytes?: number
   /** Nodes beside the one miner `miner-0`: `full-0`, `full-1` and so on. All nodes are static peers of each other. @default 1 */
   readonly fullNodes?: number
   /** `light-0` and so on, which follow two of the others. @default 0 */
   readonly lightNodes?: number
-  /** Of the chain, and of what the miner adds later. @default 1000 */
+  /** The interval applies to the prepared blocks, and to those that the miner adds later. @default 1000 */
   readonly blockIntervalMs?: number
 }
 
@@ -42,14 +42,14 @@ export interface PreparedChain {
   readonly yaml: string
   readonly expanded: ExpandedTestnet
   readonly head: { readonly hash: string; readonly height: number; readonly work: bigint }
-  /** A closed store of the whole chain with what a miner keeps beside it. */
+  /** This folder has a closed store with the whole chain, and the files that a miner keeps beside it. */
   readonly dataDir: string
   /** Copies the store to a node's data directory; the node must not run. */
   copyTo(dataDir: string): Promise<void>
   remove(): Promise<void>
 }
 
-/** The chain's clock ends this long before now: a margin for the lottery's luck. */
+/** The prepared chain ends this long before now. The margin allows for the random times between blocks. */
 const marginMs = 60_000
 
 /** Builds the chain, about 2,000 empty blocks a second. Its head is in the past, its last checkpoints are final. */
@@ -71,7 +71,8 @@ export async function prepareChain(options: PreparedOptions): Promise<PreparedCh
 }
 
 function testnetOf({ blocks, fullNodes = 1, lightNodes = 0, blockIntervalMs = 1_000 }: PreparedOptions): string {
-  // The sum of n waits varies by their mean times the root of n; five of those are never reached.
+  // The standard deviation of the sum of n block times is their mean times the root of n. Five deviations are never
+  // reached.
   const luckMs = 5 * Math.sqrt(blocks) * blockIntervalMs
   const time = new Date(Date.now() - blocks * blockIntervalMs - luckMs - marginMs)
   return `

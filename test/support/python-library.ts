@@ -13,7 +13,7 @@ export type PythonLibrary = keyof typeof versions
 /** Several times what a slow package registry needs. */
 const MAX_INSTALL_MS = 5 * 60_000
 
-/** An interpreter that can import the library; `missing` says why there is none. */
+/** Returns a Python interpreter that can import the library. If there is none, `missing` says why. */
 export async function pythonWith(library: PythonLibrary): Promise<FoundTool> {
   const version = versions[library]
   const python = await $({
@@ -23,7 +23,7 @@ export async function pythonWith(library: PythonLibrary): Promise<FoundTool> {
   if (python.exitCode !== 0) return { missing: 'no python3' }
   const folder = join(cacheFolder(), `python${python.stdout.trim()}-${library}-${version}`)
   const run = $({ quiet: true, timeout: MAX_INSTALL_MS })
-  // The environment's interpreter allows that its folder is renamed, unlike its scripts.
+  // The interpreter of a virtual environment still works after its folder is renamed, although its scripts do not.
   const problem = await createOnce(folder, MAX_INSTALL_MS, async partial => {
     await run`python3 -m venv ${partial}`
     await run`${partial}/bin/python -m pip install --quiet --disable-pip-version-check ${`${library}==${version}`}`

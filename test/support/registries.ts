@@ -65,15 +65,15 @@ async function startServer(folder: string, [program, ...args]: string[], config:
 }
 
 interface OciRegistryOptions {
-  /** A free one by default. */
+  /** By default the registry takes a free port. */
   readonly port?: number
   /** The files with which it serves HTTPS instead of HTTP. */
   readonly tls?: { readonly certificate: string; readonly key: string }
-  /** A command that runs it in another network namespace. */
+  /** This command prefix runs the registry in another network namespace. */
   readonly prefix?: readonly string[]
 }
 
-/** Starts docker-registry. Those that are started in the same folder have the same contents. */
+/** Starts docker-registry. Registries that are started in the same folder have the same contents. */
 export const startOciRegistry = (
   { dockerRegistry }: Pick<RegistryPrograms, 'dockerRegistry'>,
   folder: string,

@@ -1,5 +1,5 @@
-// The native tracer, compiled with AddressSanitizer and UBSan. A report goes to stderr and ends it. With TRELLIS_NATIVE_PROGRAM,
-// the same tests run on that build.
+// Compiles the native tracer with AddressSanitizer and UBSan. A sanitizer's report goes to stderr and ends the tracer.
+// If TRELLIS_NATIVE_PROGRAM is set, the same tests run on the build that it names.
 import { existsSync, mkdirSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { cacheFolder } from '../../foundation/programs/cache-folder.ts'

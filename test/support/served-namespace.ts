@@ -11,7 +11,7 @@ export interface ServedNamespace {
   /** The Testnet `net` in the namespace. It does not exist until the test applies it. */
   readonly net: TestnetHandle
   readonly operator: TestOperator
-  /** Between the operator and the API server. */
+  /** This proxy sits between the operator and the API server. */
   readonly proxy: FaultProxy
 }
 

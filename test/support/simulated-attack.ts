@@ -11,7 +11,7 @@ export const attackExample = (name: string): string =>
   readFileSync(new URL(`../../examples/attacks/${name}.yaml`, import.meta.url), 'utf8')
 
 interface AttackedNetwork {
-  /** The example of a testnet, if not the one that the experiment names. */
+  /** This example of a testnet replaces the one that the experiment names. */
   readonly on?: string | undefined
   readonly defences?: Defences
   readonly stack?: string

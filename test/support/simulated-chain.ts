@@ -1,4 +1,4 @@
-// The chain that simulated nodes report. Its height follows from the time, so that all agree.
+// The chain that the nodes of the simulated kubelet report. Its height follows from the time, so that all nodes agree.
 import type { BlockRef, NodeStatus } from '../../api/observing/observation.ts'
 
 const RECENT = 64

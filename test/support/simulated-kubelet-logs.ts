@@ -13,7 +13,7 @@ import type { SimulatedCluster } from './simulated-cluster.ts'
 const KUBELET_PORT = 10250
 
 interface Line {
-  /** As kubelets write it: nine digits of the second. */
+  /** The time has nine decimal places, as kubelets write it. */
   readonly at: string
   readonly text: string
 }
@@ -67,7 +67,7 @@ export class SimulatedKubeletLogs {
       await cluster.patch(resources.nodes, { name: `${machine}/status` }, { status })
   }
 
-  /** A line of that pod's container. */
+  /** Appends a line to the log of the pod's container. */
   say(pod: string, text: string, at = this.#clock++): void {
     const line = { at: new Date(at).toISOString().replace('Z', '000000Z'), text }
     const lines = this.#lines.get(pod)

@@ -1,5 +1,6 @@
-// Scheduler and kubelet of machines that do not exist: binds pods, says that they run, and answers for the nodes in them.
-// What a pod does follows from its image: `pull...` cannot be pulled, `crash...` crashes, `never...` is never ready.
+// Plays the scheduler and the kubelets of machines that do not exist. It binds pods, reports that they run, and answers
+// for the nodes in them. A pod's image decides what it does: `pull...` cannot be pulled, `crash...` crashes, and
+// `never...` never becomes ready.
 import { randomInt } from 'node:crypto'
 import { createServer, type Server } from 'node:http'
 import type { NodeStatus } from '../../api/observing/observation.ts'
@@ -25,7 +26,10 @@ export class SimulatedKubelet {
   readonly #pods: Informer<Pod>
   readonly #running = new Map<string, Running>()
   readonly #busy = new Map<string, Promise<void>>()
-  /** Versions of pods that were bound. The store may still have them, and each further attempt would be refused. */
+  /**
+   * These versions of pods have been bound. The cache may still have them, and the API server would refuse a second
+   * binding.
+   */
   readonly #bound = new WeakSet<Pod>()
   readonly #again = new Set<string>()
   readonly #chains = new Map<string, SimulatedChain>()
@@ -39,16 +43,22 @@ export class SimulatedKubelet {
   blockIntervalMs = 200
   /** Pods, as `namespace/testnet-miners-0`, whose nodes are on another chain. */
   readonly forks = new Map<string, ForkOf>()
-  /** What nodes answer beside their status, by path: JSON, or the text of a stream that stays open. */
+  /** Nodes give these answers besides their status, by path. Each is JSON, or the text of a stream that stays open. */
   readonly answers = new Map<string, unknown>()
   /** Pods whose nodes do not answer. */
   readonly silent = new Set<string>()
   /** Pods for which this returns true are not started. */
   hold: (pod: Pod) => boolean = () => false
-  /** Starts what answers at the address of a pod, in the place of a simulated node. The caller ends it. */
+  /**
+   * If set, this starts a server at the address of a pod, in place of a simulated node. The caller must stop that
+   * server.
+   */
   serve: ((pod: Pod, address: string) => Promise<void>) | undefined
 
-  /** It leaves the pods of the namespaces that it does not serve to the kubelets of other test files. */
+  /**
+   * `serves` selects the namespaces of this kubelet. The pods of other namespaces are left to the kubelets of other
+   * test files.
+   */
   constructor(api: Api, machines: readonly string[], serves: (namespace: string) => boolean) {
     this.#serves = serves
     this.#api = api
@@ -60,7 +70,7 @@ export class SimulatedKubelet {
     for (const name of this.#machines) await this.#register(name)
     this.#ended = this.#pods.run(this.#stop.signal)
     await this.#pods.synced
-    // What was held may go by now.
+    // Pods that `hold` has kept back may be allowed to start by now.
     this.#timers.push(setInterval(() => this.retry(), 200))
     for (const name of this.#machines)
       this.#timers.push(setInterval(() => void this.#renew(name).catch(() => {}), LEASE_MS))
@@ -264,7 +274,10 @@ export class SimulatedKubelet {
   }
 }
 
-/** Outside the ranges of local testnets. Random, because the kubelets of other test files choose theirs at the same time. */
+/**
+ * Returns an address outside the ranges of local testnets. It is random, because the kubelets of other test files
+ * choose theirs at the same time.
+ */
 const randomLoopbackAddress = (): string => `127.${randomInt(240, 255)}.${randomInt(1, 251)}.${randomInt(1, 251)}`
 
 interface Container {

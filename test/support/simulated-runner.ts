@@ -62,7 +62,7 @@ export class ExperimentHandle {
     return await this.cluster.get(resources.jobs, this.namespace, `${this.name}--runner`)
   }
 
-  /** Its runners' pods, the oldest first. */
+  /** Returns the pods of the experiment's runners, the oldest first. */
   async pods(): Promise<Pod[]> {
     const pods = await this.cluster.list(resources.pods, this.namespace)
     const own = pods.filter(({ metadata }) => metadata.labels?.[EXPERIMENT_LABEL] === this.name)
@@ -81,7 +81,7 @@ export class ExperimentHandle {
     )
   }
 
-  /** A pod of its runner that is not over. */
+  /** Waits for a runner's pod that has not ended. */
   runner(): Promise<Pod> {
     return this.until(`a runner of ${this.name}`, async () =>
       (await this.pods()).find(
@@ -91,7 +91,10 @@ export class ExperimentHandle {
     )
   }
 
-  /** A runner bound to a machine. When it is deleted it stays until `leave`; without a machine it would go at once. */
+  /**
+   * Returns a runner's pod that is bound to a machine. When it is deleted, it stays until `leave` is called. An unbound
+   * pod would disappear immediately.
+   */
   async placedRunner(): Promise<Pod> {
     const pod = await this.runner()
     const { name } = pod.metadata
@@ -126,7 +129,7 @@ export class ExperimentHandle {
     await this.#runner.applyStatus(experiments, { metadata, status }, never)
   }
 
-  /** The pod's process ends: 0 for a runner that did its work. */
+  /** Reports that the pod's process has exited. The code is 0 for a runner that did its work. */
   async exit({ metadata }: Pod, exitCode: number, message = ''): Promise<void> {
     const at = new Date().toISOString().replace(/\.\d+/, '')
     const terminated = {

@@ -1,4 +1,4 @@
-// Cuts the power of real SQLite under the tracer again and again, without a testnet.
+// Simulates repeated power losses for a real SQLite that runs under the tracer, without a testnet.
 import { spawn } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
@@ -36,8 +36,9 @@ async function runUntilKilled(tracer: string, cwd: string, { journal, synchronou
 }
 
 /**
- * Returns how many power losses the database survived with all its commits, how many took something, and what the
- * next one broke. Every second one is torn, and every fifth follows a plain kill and a restart.
+ * Returns how many power losses the database survived with all its commits, how many of them discarded unsynced data,
+ * and what the first loss that it did not survive broke. Every second loss tears writes, and every fifth follows a
+ * plain kill and a restart.
  */
 export async function cutPowerOfSqlite(tracer: string, settings: SqliteSettings, count: number) {
   const { root, remove } = temporaryRoot()

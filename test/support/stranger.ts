@@ -1,5 +1,5 @@
-// A peer that may be dishonest: the node's own stack with another identity, which sends and answers what the test
-// provides.
+// A stranger is a peer that a test controls, and that may be dishonest. It runs the built-in node's network stack with
+// another identity, and sends and answers what the test provides. The node that it connects to is the victim.
 import { createHash } from 'node:crypto'
 import { setImmediate } from 'node:timers/promises'
 import type { Method, Stack, Topic } from '../../node/port/stack.ts'
@@ -9,18 +9,18 @@ import { emptyView } from '../fixtures/node/stacks.ts'
 import { type Network, until } from './network.ts'
 
 export interface StrangerOptions {
-  /** Decides its identity and its address. */
+  /** This number decides the stranger's identity and its address. */
   readonly number: number
   /** Changes the status it sends; by default it claims the victim's chain. */
   readonly status?: (honest: Status) => Status
-  /** Its answers; by default none. `status` is answered in any case. */
+  /** Answers the victim's requests. By default the stranger answers only `status`, which it always does. */
   readonly answer?: (method: Exclude<Method, 'status'>, bytes: Uint8Array) => AsyncIterable<Uint8Array>
-  /** The chain it speaks the protocols of; the victim's by default. */
+  /** The stranger uses the protocols of the chain with this genesis. The default is the victim's. */
   readonly genesisHash?: string
 }
 
 const dial = { timeoutMs: 5_000 }
-/** Addresses of strangers, beyond those a testnet's nodes get. */
+/** The addresses of strangers begin at this host number, above those of a testnet's nodes. */
 const FIRST_HOST = 200
 
 export class Stranger {
@@ -40,7 +40,7 @@ export class Stranger {
     this.#status = status
   }
 
-  /** A started stranger that knows where the victim is. */
+  /** Starts a stranger that knows the address of the victim, which is the node `name`. */
   static async start(network: Network, name: string, options: StrangerOptions): Promise<Stranger> {
     const { config, peer } = network.node(name)
     const { genesis, head, justified, finalized } = await network.status(name)
@@ -117,7 +117,9 @@ export class Stranger {
     return this.connected
   }
 
-  /** Sends the messages one by one until the victim ends the connection or there is none left. Returns how many left. */
+  /**
+   * Sends the messages one by one, until the victim ends the connection or none is left. Returns how many were sent.
+   */
   async publishUntilDropped(topic: Topic, messages: Iterable<Uint8Array>): Promise<number> {
     let sent = 0
     await this.meshed(topic)

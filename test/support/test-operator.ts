@@ -1,4 +1,5 @@
-// An operator for tests, in this process or in its own: short election and poll times, free ports.
+// Runs an operator for tests, in this process or in its own. It uses free ports, and short times for elections and
+// polls.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
@@ -9,9 +10,14 @@ import { openLimits } from '../../operator/limits.ts'
 import { type OperatorOptions, type RunningOperator, startOperator } from '../../operator/operator.ts'
 import { Log } from '../../runtime/observe/log.ts'
 
-/** For operators that tests kill: the next one waits for the end of the lease. */
+/**
+ * These short times are for operators that tests kill, because the next operator has to wait for the end of the lease.
+ */
 export const quickElection = { leaseMs: 5_000, renewMs: 3_500, retryMs: 200 }
-/** An operator that is stopped releases its lease, so this one can outlast an API server that is slow for a while. */
+/**
+ * An operator that is stopped releases its lease. So its lease can be long, and outlast an API server that is slow for
+ * a while.
+ */
 const patientElection = { leaseMs: 30_000, renewMs: 20_000, retryMs: 1_000 }
 export const quickPolls = { minMs: 300, maxMs: 300, firstMs: 100 }
 const MAX_LOG_LINES = 400
@@ -42,7 +48,7 @@ export const testConfig = (namespace: string, more: Partial<OperatorConfig> = {}
 export interface TestOperator extends RunningOperator {
   /** Its newest log lines. */
   readonly lines: readonly string[]
-  /** The last of them, to show when a wait fails. */
+  /** Returns the last log lines, to show when a wait fails. */
   readonly tail: () => string
   /** Stops the operator; resolves when it has stopped. */
   stop(): Promise<'lost' | 'stopped'>
@@ -95,13 +101,13 @@ export interface OperatorProcess {
 }
 
 const programs = {
-  /** The program itself. */
+  /** This is the real program. */
   main: '../../dist/operator.js',
-  /** The same with quick elections and polls. */
+  /** This is the same program with quick elections and polls. */
   quick: '../fixtures/quick-operator.ts',
 } as const
 
-/** Writes its configuration and kubeconfig into `folder`. */
+/** Starts an operator as a process, and writes its configuration and kubeconfig into `folder`. */
 export function spawnOperator(
   program: keyof typeof programs,
   kubeconfig: string,

@@ -29,7 +29,7 @@ export interface TestStore {
   close(): void
 }
 
-/** `kubeconfig`: the file of an administrator. */
+/** Starts the store. `kubeconfig` is the path of an administrator's kubeconfig. */
 export async function startTestStore(kubeconfig: string, more: Partial<ResultStoreConfig> = {}): Promise<TestStore> {
   const folder = mkdtempSync(join(tmpdir(), 'trellis-store-'))
   const cluster = connect({ kubeconfig }, 'trellis', {})

@@ -27,7 +27,7 @@ const sourceVersion = (folder: string): string => {
 }
 
 const testTools = {
-  /** The oldest line that the README allows. */
+  /** This is the oldest minor version of Helm that the README allows. */
   'Helm 3': helm(3, 'v3.14.4'),
   'Helm 4': helm(4, 'v4.2.0'),
   actionlint: {
@@ -49,7 +49,7 @@ const testTools = {
     version: 'v1.20.0',
     takes: '1 minute',
   },
-  /** The kstatus library, and the Lua of Argo CD. */
+  /** This program judges the health of objects with the kstatus library and with Argo CD's Lua. */
   health: {
     program: 'health',
     path: './test/gitops/health',

@@ -1,4 +1,4 @@
-// One Testnet on a simulated cluster, used as with kubectl.
+// A handle for one Testnet on a simulated cluster, with which a test does what a user would do with kubectl.
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Condition } from '../../api/cluster/conditions.ts'
 import type { TestnetStatus } from '../../api/cluster/status.ts'
@@ -32,7 +32,7 @@ export class TestnetHandle {
   readonly cluster: SimulatedCluster
   readonly namespace: string
   readonly name: string
-  /** What else to show when a deadline passes. */
+  /** Returns further text to show when a deadline passes. */
   readonly more: () => string
 
   constructor(cluster: SimulatedCluster, namespace: string, name = 'net', more = () => '') {

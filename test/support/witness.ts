@@ -1,4 +1,5 @@
-// What the logs of a simulated run show without the judge. Tests compare verdicts with it. Pure.
+// Checks the logs of a simulated run independently of the judge, so that tests can compare the verdict with them. The
+// code is pure.
 
 import type { JsonLogLine } from '../../api/observing/json-log.ts'
 import { healOf } from '../../chaos/history/heal.ts'
@@ -8,8 +9,8 @@ import { WITNESSED } from '../../chaos/runner/simulation-job.ts'
 import type { WitnessedChain } from '../../sim/witness.ts'
 
 /**
- * The first thing in the nodes' logs that must never happen among honest nodes. The judge does not read logs, so this also finds
- * what the record or the verdict missed.
+ * Returns the first event in the nodes' logs that must never happen among honest nodes. The judge does not read logs,
+ * so this also finds what the record or the verdict has missed.
  */
 export function violationIn(log: readonly JsonLogLine[]): string | undefined {
   const finalized = new Map<unknown, unknown>()
@@ -48,7 +49,10 @@ export function chainLostIn(log: readonly JsonLogLine[]): string | undefined {
   return undefined
 }
 
-/** For a run that passed: why the simulator disagrees. `stopped`: nodes that a fault keeps down until the end. */
+/**
+ * Checks a run that passed. If the nodes were split at its end, returns a description of that. `stopped` lists the
+ * nodes that a fault keeps down until the end.
+ */
 export function splitAtEndOf(
   log: readonly JsonLogLine[],
   stopped: ReadonlySet<string> = new Set(),
@@ -60,7 +64,10 @@ export function splitAtEndOf(
   return last[0]?.tip.some(isShared) ? undefined : 'the run passed, but the nodes have no recent block in common'
 }
 
-/** For a run that passed: says so if the runner stopped before it had observed the healed network for the time asked. */
+/**
+ * Checks a run that passed. Returns a complaint if the runner stopped before it had observed the healed network for the
+ * requested time.
+ */
 export function observationCutShort(history: RunHistory): string | undefined {
   const { record } = history
   const observedMs = history.ended - healOf(history)!.last.at

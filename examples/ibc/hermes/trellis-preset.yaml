@@ -14,7 +14,7 @@ spec:
          --a-chain, '{TRELLIS_CHAIN_ID}', --a-port, transfer, --b-chain, '{TRELLIS_OTHER_CHAIN_ID}', --b-port, transfer]
     command: [hermes, --config, config.toml, start]
     files:
-      # With this file `trellis save` keeps the service, so a restored one opens no second channel.
+      # This file makes `trellis save` include the service, so that a restored relayer does not open a second channel.
       outputs.json: '{}'
       mnemonic: '{TRELLIS_ACCOUNT_0_MNEMONIC}'
       other-mnemonic: '{TRELLIS_OTHER_ACCOUNT_0_MNEMONIC}'

@@ -33,7 +33,10 @@ const inRelayer =
 const skipping = inRelayer({ NODE_OPTIONS: `--require ${join(import.meta.dirname, 'skipping-relayer.cjs')}` })
 const hasty: Change = (_, rollup) => rollup.groups[0]!.client!.exec!.command!.splice(-1, 1, 'latest')
 
-/** The folder and the experiment of an example, the right verdict, and what is changed. */
+/**
+ * Each case has the folder of an example, its experiment, a pattern for the correct verdict, and optionally a change
+ * that plants a bug.
+ */
 const cases: Readonly<Record<string, readonly [string, string, RegExp, Change?]>> = {
   'sound-kill': ['ibc', 'kill-relayer', /^passed/],
   'sound-halt': ['ibc', 'halt', /^passed: .* refunded/],

@@ -1,4 +1,5 @@
-// A Cosmos SDK chain: its start beside a plain script with the same program, and what its load costs.
+// Measures how fast Trellis starts a Cosmos SDK chain, compared with a plain script, and how much CPU time its workload
+// costs.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -69,7 +70,10 @@ async function untilThirdBlock(addresses: readonly string[]): Promise<void> {
   }
 }
 
-/** One node sends all. The process of its sidecar also follows the chain, for both nodes where they share it. */
+/**
+ * One node sends all transactions. Its sidecar process also follows the chain, and does so for both nodes if they share
+ * that process.
+ */
 const loadRows: Bench = ({ long }) => {
   const groups = [
     { name: 'validator', role: 'validator' },

@@ -1,5 +1,5 @@
-// The most CometBFT validators on two cores that converge, are cut in halves, and heal: under Trellis, and started by a plain script.
-// `--only` selects among the sizes. The script needs root.
+// Finds the largest number of CometBFT validators that converge on two cores, and heal after they are cut in half. It
+// compares Trellis with a plain script, which needs root. `--only` selects among the sizes.
 
 import { dirname, join } from 'node:path'
 import { $ } from 'zx'
@@ -49,7 +49,10 @@ export const crowdBench: Bench = async ({ only, say }): Promise<Row[]> => {
   ]
 }
 
-/** Like the script, it also counts a heal on a machine that is too busy for a verdict. Adds its verdict to `verdicts`. */
+/**
+ * Tries one size with Trellis, and adds the verdict to `verdicts`. Like the script, it counts a heal even if the
+ * machine is too busy for a conclusive verdict.
+ */
 async function underTrellis(validators: number, verdicts: Map<number, Verdict>): ReturnType<SizeTrial> {
   const cli = commandLine()
   try {

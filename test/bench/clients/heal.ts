@@ -1,4 +1,5 @@
-// Four validators of each client and of each of our stacks, cut into halves: the times that the verdicts report.
+// Cuts four validators in half, for each client and for each network stack of the built-in node, and reports the times
+// of the heal.
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Verdict } from '../../../api/results/verdict.ts'
 import { clientNames } from '../../../api/testnet/protocols.ts'
@@ -13,7 +14,7 @@ const partitions = [
   { seconds: 10, short: 3, long: 15, lastRepeatS: 100 },
   { seconds: 60, short: 2, long: 7, lastRepeatS: 180 },
 ]
-/** Columns, by the figures of the finding `healed`. */
+/** Maps the figures of the finding `healed` to the columns of the table. */
 const steps = { noticedMs: 'noticed', reconnectedMs: 'reconnected', caughtUpMs: 'caught up', tookMs: 'one head' }
 
 const stackYaml = (stack: StackName): string => `apiVersion: trellis.dev/v1alpha1
@@ -25,7 +26,10 @@ spec:
   groups: [{ name: validator, role: miner, count: 4 }]
 `
 
-/** All testnets run at the same time, because they mostly wait. Only their starts take both cores. */
+/**
+ * All testnets run at the same time, because they mostly wait. Their starts are this far apart, because a start takes
+ * both cores.
+ */
 const START_APART_MS = 2_000
 
 export const healRows: Bench = async options => {
@@ -98,7 +102,7 @@ const measure = (
       do {
         const verdict = await cut(cli, each)
         say(`${elapsedS().toFixed()} s: ${each.name}: ${verdict.result}: ${verdict.reason}`)
-        // Its fault may have ended early, so its times mean nothing.
+        // In an inconclusive run the fault may have ended early, so its times mean nothing.
         if (verdict.result !== 'inconclusive') verdicts.push(verdict)
       } while (++runs < each.count && elapsedS() < each.lastRepeatS)
       rows.push(...rowsOf(each.name, verdicts))

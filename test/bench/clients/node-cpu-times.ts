@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { processTree, readCpuTime, readProcFile } from '../../../foundation/process/process-usage.ts'
 
-/** The CPU time of the processes of each CometBFT node, also of those that end or start meanwhile. */
+/** Measures the CPU time of the processes of each CometBFT node, including those that end or start in the meantime. */
 export class NodeCpuTimes {
   readonly #recordFile: string
   readonly #seen = new Map<number, { node: string; isClient: boolean; firstMs: number; lastMs: number }>()
@@ -10,7 +10,7 @@ export class NodeCpuTimes {
     this.#recordFile = recordFile
   }
 
-  /** Leaves out the time that they have used so far. */
+  /** Starts the count again from now. */
   restart(): void {
     this.poll()
     for (const each of this.#seen.values()) each.firstMs = each.lastMs

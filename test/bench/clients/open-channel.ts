@@ -8,7 +8,7 @@ import { commandLine, realNodes } from '../../local/command-line.ts'
 import { against, type Row } from '../row.ts'
 
 const SCRIPT = join(packageFolder(), '../shared/clients/ibc/try.sh')
-/** Gives the `timeout_commit` of the script, 900 ms. */
+/** With this interval, Trellis sets the same `timeout_commit` as the script, which is 900 ms. */
 const BLOCK_INTERVAL = '1100ms'
 
 /** Returns the seconds from the script's first command after its installation until its channel is open, as bash traces them. */

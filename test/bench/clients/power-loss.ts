@@ -1,5 +1,5 @@
-// `sqlite`: whether SQLite survives power losses exactly when it syncs.
-// `cpu`: what the watch on writes costs CometBFT under load. Of four equal validators, two are watched.
+// Measures simulated power losses. The part `sqlite` checks that SQLite survives them exactly when it syncs. The part
+// `cpu` measures what the tracing of writes costs CometBFT under load, by tracing two of four equal validators.
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { packageFolder } from '../../../foundation/package-folder.ts'
@@ -13,7 +13,7 @@ import { checkoutOf } from '../versus/builds.ts'
 import { NodeCpuTimes } from './node-cpu-times.ts'
 import { BENCH_TESTNET, cometbftNodes } from './running.ts'
 
-/** Its tracer did not record the changes of folders. */
+/** In this commit, the tracer did not record changes of folders. */
 const OLD_COMMIT = 'ee3a2048'
 const SQLITE_LOSSES = 1_000
 const TRANSACTIONS_PER_SECOND = 50

@@ -7,7 +7,7 @@ import { against, type Bench, median } from '../row.ts'
 import { BENCH_TESTNET, withTestnet } from './running.ts'
 
 const ROUND_TRIPS = 5_000
-/** About the size of a vote. */
+/** A message is about as large as a vote. */
 const MESSAGE_BYTES = 200
 
 /** A client that returns every byte, and has no blocks. */
@@ -29,7 +29,7 @@ export const relayRows: Bench = () => {
   })
 }
 
-/** Half of the median round trip. */
+/** Returns half of the median round trip. */
 async function oneWayMs(host: string, port: number, count = ROUND_TRIPS): Promise<number> {
   const socket = connect({ host, port, noDelay: true })
   const times: number[] = []

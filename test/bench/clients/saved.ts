@@ -1,4 +1,5 @@
-// From `up` to a growing chain of four CometBFT validators: empty, by producing 1,000 blocks, and from a file that has them.
+// Measures the time from `trellis up` to a growing chain of four CometBFT validators in three ways: from the genesis,
+// by producing 1,000 blocks, and from a saved file that has those blocks.
 
 import { chooseTestnet } from '../../../local/state/testnets.ts'
 import { askNodes } from '../../../local/supervisor/ask-nodes.ts'

@@ -1,4 +1,5 @@
-// Four CometBFT validators from nothing to a first block on all: with `trellis up`, and as bare processes with the same files.
+// Measures the time until four new CometBFT validators all have a first block, with `trellis up` and as bare processes
+// with the same files.
 
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -24,7 +25,7 @@ export const startRows: Bench = async ({ long, trials = long ? 15 : 7, say }) =>
   const bare: number[] = []
   while (ours.length < trials) {
     const from = performance.now()
-    // On loopback, where the bare processes can then take the same addresses.
+    // The testnet runs on loopback, so that the bare processes can then use the same addresses.
     await withTestnet(fourValidators('cometbft', { kernel: false }), async ({ cli, folder, record }) => {
       const configs = record.nodes.map(({ name }) => readJson(nodeConfigFile(folder, name)) as SidecarConfig)
       await until('Converged', WITHIN_MS, async () => (await haveBlock(configs)) && isConverged(record), POLL_MS)
@@ -83,7 +84,7 @@ async function bareSeconds(configs: readonly SidecarConfig[], folder: string): P
   }
 }
 
-/** The same node in another folder. It dials its peers directly. */
+/** Returns the configuration of the same node in another folder, where it dials its peers directly. */
 function withoutRelays(config: SidecarConfig, all: readonly SidecarConfig[], home: string): SidecarConfig {
   let text = JSON.stringify(config).replaceAll(config.dataDir, home)
   for (const { peer, port } of config.client.dials) {

@@ -1,4 +1,5 @@
-// A real API server and controller-manager with the definitions and the operator of one checkout, and a simulated kubelet.
+// Sets up what the benchmarks of cluster size run on: a real API server and controller-manager, a simulated kubelet,
+// and the definitions and the operator of one checkout.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -18,7 +19,7 @@ const MACHINES = Array.from({ length: 10 }, (_, index) => `machine-${index}`)
 export interface SizeGround {
   readonly api: Api
   readonly kubelet: SimulatedKubelet
-  /** For files that end with the cluster. */
+  /** This folder is removed together with the cluster. */
   readonly folder: string
   create(kind: ApiResource, name: string, spec: object): Promise<void>
   remove(kind: ApiResource, name: string): Promise<unknown>
@@ -46,7 +47,7 @@ export async function onSizeGround<T>(checkout: string, use: (ground: SizeGround
   const startOperator = async (): Promise<ChildProcess> => {
     const file = join(tier.state, 'operator.json')
     const listen = { host: '127.0.0.1', health: 0, api: 0 }
-    // A lease for each, so that none waits for that of an operator that has ended.
+    // Each operator has its own lease, so that it need not wait for the lease of an earlier one to expire.
     const lease = `lease-${children.length}`
     const config = { namespace: NAMESPACE, lease, listen, nodes: { image: 'node:1' }, runner: testRunner }
     writeFileSync(file, JSON.stringify({ ...config, operator: { pod: { app: 'operator' } } }))

@@ -15,7 +15,7 @@ const VALIDATORS = 1_000
 const NODES = 500
 const FEWER_NODES = [250, 125]
 const SEVERAL = 4
-/** So many were Ready after 75 s on two busy cores. */
+/** This many real pods were Ready after 75 s on two busy cores. */
 const REAL_PODS = 18
 
 /** The older commit cannot have so many validators of CometBFT, so both get Trellis' own node. */

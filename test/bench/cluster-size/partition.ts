@@ -1,4 +1,5 @@
-// One partition of stub nodes, by the checkout's own runner, which the benchmark starts in the place of the Job's pod.
+// Runs one partition of stub nodes with the checkout's own runner. The benchmark starts that runner itself, in place of
+// the Job's pod.
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
@@ -18,7 +19,10 @@ export const PARTITION_SECONDS = 30
 const NAME = { namespace: NAMESPACE, name: 'net' }
 
 export interface RunnerTraffic {
-  /** Bytes in both directions: with the public ports of the nodes, with their administration ports, and all others. */
+  /**
+   * These three fields count the runner's bytes in both directions: to the nodes' public ports, to their administration
+   * ports, and to everything else.
+   */
   readonly observing: number
   readonly faults: number
   readonly other: number
@@ -52,7 +56,7 @@ export async function partitionTraffic(ground: SizeGround, spec: object): Promis
       if (hasExited(operator)) operator = await ground.startOperator()
       return (await stored()).status?.plan
     })
-    // It has done its part, and its polls would take CPU time from the runner.
+    // The operator has done its part, and its polls would take CPU time from the runner.
     await stopOperator(operator)
     const secretFolder = join(folder, 'secret')
     mkdirSync(secretFolder)

@@ -1,5 +1,5 @@
-// How many validators fit into one group, and how long the lease waits while the operator plans them. The testnets are suspended, so
-// they have all their objects and no pods.
+// Measures how many validators fit into one group, and how long the operator delays the renewal of its lease while it
+// plans them. The testnets are suspended, so they have all their objects but no pods.
 import type { ChildProcess } from 'node:child_process'
 import { setTimeout as delay } from 'node:timers/promises'
 import { Informer } from '../../../operator/runtime/informers/informer.ts'
@@ -9,7 +9,7 @@ import { until } from '../../cluster/until.ts'
 import { never } from '../../support/api-server.ts'
 import { hasExited, NAMESPACE, type SizeGround } from './ground.ts'
 
-/** Longer than the time between two renewals of any operator. */
+/** This is longer than any operator waits between two renewals of its lease. */
 const AFTER_MS = 2_500
 
 export const cometbftSpec = (count: number) => ({

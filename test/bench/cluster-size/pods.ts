@@ -17,7 +17,7 @@ export async function realPodRows(count: number, say: BenchOptions['say']): Prom
   if ('missing' in found) throw new Error(found.missing)
   const state = process.env.TRELLIS_CLUSTER_STATE ?? `${cacheFolder()}/cluster-bench`
   try {
-    // The helpers of the cases read where they are from the environment, when they are loaded.
+    // The code in test/cluster reads the cluster's address from the environment when it is loaded.
     Object.assign(process.env, asEnvironment(await prepared(await up({ state, nodes: 2, log: say }), say)))
     const { installed } = await import('../../cluster/chart.ts')
     const { loadClient } = await import('../../cluster/client-image.ts')

@@ -1,14 +1,15 @@
-// The link rows of a stub. A node's own table indexes each row by host and by id, which one process cannot do for 500 nodes in time.
+// The table of link rules for a stub node. A real node's table indexes each rule by host and by id, which is too slow
+// for 500 nodes in one process.
 import type { LinkRow } from '../../../api/control/link.ts'
 import type { FaultStatus } from '../../../api/observing/observation.ts'
 import type { NodeControl } from '../../../runtime/http/view.ts'
 
-/** So many of the cut peers have had traffic, in each direction. */
+/** The stub reports traffic with this many of the peers that are cut off, in each direction. */
 const BUSY_PEERS = 4
 
 type Rows = NodeControl['faults']
 
-/** It keeps one row, which must be a cut. */
+/** Keeps a single link rule, which must be a cut. */
 export class StubLinks implements Rows {
   #row: LinkRow | undefined
 

@@ -1,5 +1,6 @@
-// The nodes of a testnet in one process. Each has the real servers and events of a node, in front of a chain that follows
-// from the clock: a block is made when its producer reaches more than two thirds of the validators, and all that it reaches get it.
+// Plays all nodes of a testnet in one process. Each stub has the real servers and events of a node, but its chain
+// follows from the clock. A block is made if its producer can reach more than two thirds of the validators, and every
+// node that the producer reaches gets it.
 import { hash } from 'node:crypto'
 import { Registry } from 'prom-client'
 import type { BlockRef, NodeStatus } from '../../../api/observing/observation.ts'

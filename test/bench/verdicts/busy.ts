@@ -1,4 +1,5 @@
-// Measures how busy the machine is, and keeps it busy. The burners are threads, so they end with the benchmark however that ends.
+// Measures how busy the machine is, and keeps it busy with burners, which only use CPU time. They are threads, so they
+// always end with the benchmark.
 import { existsSync, readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -6,7 +7,7 @@ import { isMainThread, Worker, workerData } from 'node:worker_threads'
 
 const BURN_MS = 2_000
 const LOOK_MS = 100
-/** From this utilization on, a burner that only fills up pauses. */
+/** A burner that should only use idle time pauses at this utilization. */
 const SATURATED = 0.9
 const PRESSURE_FILE = '/proc/pressure/cpu'
 

@@ -29,12 +29,12 @@ import { type Half, libraryFile, type ScheduledRun, scheduleOf } from './schedul
 import { type AnswerCount, countAnswers, unjudgedRows } from './unjudged.ts'
 
 const RUN_LIMIT_MS = 10 * 60_000
-/** Between the first runs of two jobs, because the start of a testnet takes the most CPU time. */
+/** The first runs of two jobs start this far apart, because the start of a testnet takes the most CPU time. */
 const STAGGER_MS = 5_000
 const defaultJobs = { quiet: 3, busy: 6 }
 
 interface LiveRun extends Omit<ScheduledRun, 'number' | 'half'> {
-  /** For an experiment that is not in the library. */
+  /** This is set for an experiment that is not one of the ready-made ones. */
   readonly experimentFile?: string
 }
 
@@ -42,7 +42,7 @@ interface LiveRun extends Omit<ScheduledRun, 'number' | 'half'> {
 interface LiveOutcome extends Pick<ScheduledRun, 'client' | 'experiment'>, CpuUse {
   readonly commit: string
   readonly seconds: number
-  /** As the command gave it. */
+  /** This is the verdict as the command printed it. */
   readonly verdict?: Verdict
   /** Why there is no verdict. */
   readonly error?: string
@@ -116,7 +116,7 @@ export async function runLive(run: LiveRun, stem: string, commit: string, stop: 
         `${stem}.json.gz`,
         gzipSync(JSON.stringify(JSON.parse(withoutLocalPaths(cli.read('run.json'), cli)))),
       )
-    // Also of a run that passed, because a later judge may fail it.
+    // The logs are kept even if the run passed, because a later version of the judge may fail it.
     copyLogs(join(cli.home, run.testnetName), `${stem}.logs`)
     writeFileSync(`${stem}.outcome.json`, JSON.stringify(outcome, null, 2))
     return outcome
@@ -142,7 +142,7 @@ function copyLogs(testnetFolder: string, target: string): void {
     copyFileSync(join(testnetFolder, log), join(target, log.replace('nodes/', '').replaceAll('/', '.')))
 }
 
-/** What makes it hard to judge transactions. The table says how many runs really had each. */
+/** These circumstances make transactions hard to judge. The table says how many runs really had each. */
 const hardships: Readonly<Record<string, (record: RunRecord) => boolean>> = {
   'a reorg': ({ events }) => events.some(({ event }) => event.kind === 'reorg'),
   'a restart': record => [...timelinesOf(historyOf(record)).values()].some(({ processes }) => processes.length > 1),

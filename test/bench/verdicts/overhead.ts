@@ -1,4 +1,5 @@
-// The time that a passing run takes beside its fault and its heal, in turns with an older build. Each build has its own testnet.
+// Measures the time that a passing run takes besides its fault and its heal. This build and an older one take turns,
+// each on its own testnet.
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import type { RunRecord } from '../../../chaos/journal/record.ts'
@@ -10,7 +11,7 @@ import { checkoutOf } from '../versus/builds.ts'
 import { runUntil, untilInterrupted, upUntil } from './commands.ts'
 
 const OLDER_COMMIT = 'f90a954c'
-/** Until the nodes have found each other and make blocks at their usual rate. */
+/** In this time the nodes find each other, and reach their usual rate of blocks. */
 const WARM_UP_MS = 15_000
 const RUN_LIMIT_MS = 5 * 60_000
 const experiment = experimentYaml(BENCH_TESTNET, '{ name: halves, duration: 20s, partition: { shape: halves } }')
@@ -34,7 +35,7 @@ export const overhead: Bench = async ({ trials = 3, say }) => {
         }
     } finally {
       for (const { cli } of builds) {
-        // Each build knows best what it has started.
+        // Each build takes down its own testnet, because only it knows what it has started.
         await cli.run('down', BENCH_TESTNET)
         await cli.remove()
       }

@@ -1,4 +1,5 @@
-// Runs in which a real client really fails. Add one only after the logs of its nodes have shown what happened.
+// Lists the runs in which a real client really fails, so that they do not count as mistakes of the judge. Add one only
+// after the logs of its nodes have shown what happened.
 import type { Verdict } from '../../../api/results/verdict.ts'
 
 interface OwnFailure {

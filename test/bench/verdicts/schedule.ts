@@ -1,4 +1,5 @@
-// Which client runs which experiment of the library, and in which order.
+// Decides which client runs which of the ready-made experiments, and in which order. The live runs have two halves: one
+// on a quiet machine, and one on a busy machine.
 import { writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { API_VERSION } from '../../../api/parsing/metadata.ts'
@@ -26,7 +27,7 @@ export interface MoreSettings {
 interface SoundClient {
   /** Absent for the built-in node. */
   readonly program?: 'cometbft' | 'cosmos' | 'btcd' | 'geth' | DevNode | Parameters<typeof debianClient>[0]
-  /** Its runs among a hundred. Clients that need less CPU time get more. */
+  /** The client gets this many of every hundred runs. Clients that need less CPU time get more. */
   readonly share: number
   readonly nodes: number
   /** The release that half of the nodes run instead of the preset's. */
@@ -34,7 +35,7 @@ interface SoundClient {
   /** The experiments of the library that can take effect on it. By default these are all that `plan` accepts. */
   readonly experiments?: readonly string[]
   readonly chain?: object
-  /** Without one, Trellis spends nothing from the accounts of a client that has no preset. */
+  /** A client without a preset needs this load, because Trellis otherwise spends nothing from its accounts. */
   readonly load?: object
   readonly settings?: MoreSettings
   /** Settings with which FILLING_LOAD fills its mempool. */
@@ -43,7 +44,10 @@ interface SoundClient {
 
 const blockInterval = '1s'
 const FILLING_LOAD = { rate: 60 }
-/** Every client begins with those that fit it, so that few runs have reorgs and restarts of all. */
+/**
+ * Every client begins with those of these experiments that fit it, so that even a small number of runs includes reorgs
+ * and restarts of all nodes.
+ */
 const FIRST_EXPERIMENTS = ['halves', 'rolling-kills', 'reorg-of-six', 'restart-all']
 const smallPool = { files: { 'config/config.toml': { mempool: { size: 20 } } } }
 const cometbft = {
@@ -84,7 +88,7 @@ const soundClients: Readonly<Record<string, SoundClient>> = {
 export interface ScheduledRun {
   readonly client: string
   readonly experiment: string
-  /** Its place in its half, from 1. */
+  /** This is the position of the run in its half, counted from 1. */
   readonly number: number
   readonly half: Half
   /** The Testnet, as JSON. */

@@ -1,4 +1,4 @@
-// The import and the quickstart of this checkout or of an older commit, each run with its own code.
+// Measures the import of blocks and the quickstart, for this checkout or an older commit. Each runs with its own code.
 import { existsSync } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -12,12 +12,12 @@ import { temporaryRoot } from '../../local/testnet-folder.ts'
 import { cpuSeconds, proportionalMiB } from '../process-usage.ts'
 import { median } from '../row.ts'
 
-/** Until most code that runs often is compiled. */
+/** After this time, V8 has compiled most of the code that runs often. */
 const WARM_UP_MS = 25_000
 const STARTS = 3
 const WATCH_MS = 20_000
 
-/** The folder of that commit, installed and built once per machine. */
+/** Returns a checkout of that commit, which is installed and built once on each machine. */
 export async function checkoutOf(commit: string): Promise<string> {
   const folder = join(cacheFolder(), `commit-${commit}`)
   if (existsSync(join(folder, 'dist/trellis.js'))) return folder

@@ -43,7 +43,10 @@ spec:
 export const quickstartOn = (stack: StackName): string =>
   readFileSync(join(packageFolder(), 'examples/quickstart.yaml'), 'utf8').replace('stack: gossipsub', `stack: ${stack}`)
 
-/** Starts the testnet with the build in that folder, and cuts it, by that build's `example` if one is given. No heal counts as 30 s. */
+/**
+ * Starts the testnet with the build in that folder, and cuts it in half, with that build's `example` if one is given. A
+ * testnet that does not heal counts as 30 s.
+ */
 export async function cutInHalves(checkout: string, testnet: string, example?: string) {
   const cli = commandLine(realNodes, join(checkout, 'bin/trellis'))
   try {

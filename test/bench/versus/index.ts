@@ -1,4 +1,4 @@
-// Trellis beside other projects and beside an older build of itself, in turns on the same cores.
+// Compares Trellis with other projects and with an older build of itself. They take turns on the same cores.
 import { stacks } from '../../../api/testnet/stacks.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
 import { prepareChain } from '../../support/prepared-chain.ts'
@@ -143,7 +143,7 @@ const heal =
     const runs: Awaited<ReturnType<typeof measure>>[] = []
     while (runs.length < trials) {
       const before = await measure(BEFORE_LOAD_AIMS, await checkoutOf(BEFORE_LOAD_AIMS))
-      // One that never began would flatter this build.
+      // A run of the older build that never began does not count, because it would flatter this build.
       if (before.hasHealed || before.hasFailed) older.push(before.seconds)
       runs.push(await measure('this build', packageFolder()))
       const { hasFailed, problem } = runs.at(-1)!
@@ -194,7 +194,7 @@ export const versus: Bench = async options => {
   const rows: Row[] = []
   for (const [partName, part] of chosen) {
     const measured = await part(options).catch((error: Error): Row[] => {
-      // The other parts take an hour, so their figures are kept.
+      // A part that fails does not end the benchmark, because the other parts take an hour.
       options.say(`${partName} failed: ${error.stack}`)
       process.exitCode = 1
       return [{ name: `${partName} failed`, value: Number.NaN, unit: '' }]

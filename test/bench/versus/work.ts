@@ -19,8 +19,8 @@ const RATE = 300
 const TRANSACTION_BYTES = MIN_BYTES_IN_BODY + 64
 
 /**
- * `calls` of the function make one step, and `containing` tells it from others of its name. `least` is what so many nodes need,
- * by default one step each.
+ * Each step is counted by a function, and `calls` calls of it make one step. `containing` tells that function from
+ * others of the same name. `least` is the minimum for a number of nodes, by default one step for each node.
  */
 const steps = [
   // A transaction has three numbers. It is encoded for gossip, and by each node for its id and for the stored block.

@@ -8,7 +8,10 @@ import { cpuOfTransaction } from './cpu.ts'
 import { millionOperations } from './million.ts'
 import { marketRows, soundRows } from './searches.ts'
 
-/** These only need a verdict, so they run side by side. A run with a loss waits longest, for its transaction. */
+/**
+ * These parts measure no speed, so they run side by side. The run that loses a transaction takes longest, because it
+ * waits for that transaction.
+ */
 const bugParts = [
   inParts({ 'planted-loss': rareBugBench('loses-one') }),
   inParts({

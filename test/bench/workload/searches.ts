@@ -95,7 +95,7 @@ const soundTestnets: Readonly<Record<string, (say: BenchOptions['say']) => Promi
   },
 }
 
-/** Each find is a false one until its cause is known. */
+/** Searches the clients that have no known bug. A find there counts as false until its cause is known. */
 export const soundRows: Bench = async options => {
   const rows: Row[] = []
   for (const [client, testnetOf] of Object.entries(soundTestnets)) {

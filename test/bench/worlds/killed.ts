@@ -41,7 +41,7 @@ async function listRules(engine: Engine): Promise<string[]> {
 
 /** Kills the command and all that it has started, which alone have its state folder in their environment. */
 function killAll({ home }: CommandLine): void {
-  // Stopped first, none of them can react to the end of another.
+  // All are stopped before they are killed, so that none can react to the end of another.
   for (const signal of ['SIGSTOP', 'SIGKILL'])
     for (const pid of readdirSync('/proc').filter(Number))
       try {

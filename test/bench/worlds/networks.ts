@@ -15,9 +15,9 @@ const services = ['node0', 'node1', 'node2', 'node3']
 
 export interface BenchChain {
   readonly image: string
-  /** `chain` and `client` where Trellis configures the nodes. */
+  /** These are the Testnet's `chain` and `client` when Trellis configures the nodes. */
   readonly configured: { readonly chain: object; readonly client: object }
-  /** The same where the Compose file does. */
+  /** These are the Testnet's `chain` and `client` when the Compose file configures the nodes. */
   readonly listed: { readonly chain: object; readonly client: object; readonly port: number }
   readonly service: (name: string) => object
   /** Writes the files of the Compose project. */

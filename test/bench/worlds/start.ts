@@ -5,7 +5,10 @@ import type { TestEngine } from '../../containers/engines.ts'
 import { against, type BenchOptions, median, type Row } from '../row.ts'
 import { BENCH_TESTNET, type BenchChain, layOutNetwork } from './networks.ts'
 
-/** The second block has the time of the votes for the first. So the chain itself is the clock, however late it is asked. */
+/**
+ * The timestamp of the second block is the time of the votes for the first. So the chain itself records the time,
+ * however late it is asked.
+ */
 const SECOND_BLOCK = '/header?height=2'
 const ASK_EVERY_MS = 1000
 

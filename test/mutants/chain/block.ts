@@ -1,3 +1,4 @@
+// The blocks of the test chain, into which the bugs are planted (../README.md).
 import { createHash } from 'node:crypto'
 
 export interface Genesis {

@@ -54,7 +54,10 @@ const shown = ({ attestations: _, round: _round, ...block }: Block): unknown => 
   }),
 })
 
-/** The requests of a testnet with keys. They come too often to announce each write. Undefined is a refusal. */
+/**
+ * These requests exist for a testnet whose transactions write keys. They come too often to announce each write to the
+ * peers. A result of undefined is a refusal.
+ */
 const keyRequests: Readonly<Record<string, (text: string) => unknown>> = {
   write: id => (replica.accept(id) ? id : undefined),
   lookup: id => replica.heightOf(id) ?? null,

@@ -1,4 +1,5 @@
-// What all styles share: the main chain, the pool, the state, the disk and the sync. Nodes trust each other, so nothing is signed.
+// A node of the test chain, with what all styles of consensus share: the main chain, the mempool, the state, the disk
+// and the sync. Nodes trust each other, so nothing is signed.
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { type Block, firstBlock, type Genesis, seal } from './block.ts'
 
@@ -22,7 +23,7 @@ export interface Message {
 export abstract class Replica {
   readonly name: string
   readonly genesis: Genesis
-  /** By height. */
+  /** The main chain is indexed by height. */
   chain: readonly Block[] = [firstBlock]
   pool = new Set<string>()
   /** The state: each block pays its producer one coin, and one more for each transaction. */
@@ -32,7 +33,7 @@ export abstract class Replica {
   /** The height of each transaction. */
   readonly index = new Map<string, number>()
   isRestart = false
-  /** Set by the network. */
+  /** network.ts replaces this function with one that sends to all peers. */
   broadcast: (message: Message) => void = () => {}
 
   constructor(name: string, genesis: Genesis) {
@@ -104,7 +105,7 @@ export abstract class Replica {
     return chain.length > this.chain.length
   }
 
-  /** With -1 it undoes the block. */
+  /** Applies the block to the state, or undoes it if `direction` is -1. */
   execute({ producer, transactions, height }: Block, direction: 1 | -1): void {
     this.balances[producer] = (this.balances[producer] ?? 0) + direction * (1 + transactions.length)
     for (const id of transactions) {
@@ -180,7 +181,7 @@ export abstract class Replica {
     this.broadcast(this.message())
   }
 
-  /** Repeats the state, for peers that missed it. */
+  /** Broadcasts the node's state again, for peers that have missed it. */
   heartbeat(): void {
     this.announce()
   }

@@ -12,7 +12,7 @@ export type Step = 'wait' | 'propose' | 'prevote' | 'precommit'
 const WAIT_SHARE = 0.85
 const PROPOSE_TIMEOUT = { firstMs: 800, perRoundMs: 500 }
 const VOTE_TIMEOUT = { firstMs: 200, perRoundMs: 150 }
-/** A new block may be so much ahead of the clock of a node, and so old. */
+/** The time of a new block may differ from a node's clock by this much, in either direction. */
 const CLOCK_TOLERANCE_MS = 500
 const MAX_AGE = { firstMs: 2_000, perRoundMs: 1_000 }
 /** A node compares a message with so many earlier ones. */
@@ -141,7 +141,7 @@ export class Rounds extends Replica {
     }
   }
 
-  /** Lines 57 to 67. */
+  /** Handles the timeout of a step (lines 57 to 67). */
   expire(step: Step): void {
     if (step === 'precommit') this.enterRound(this.round + 1)
     else if (step !== this.step) return
@@ -149,7 +149,7 @@ export class Rounds extends Replica {
     else this.vote(step === 'propose' ? 'prevote' : 'precommit', null)
   }
 
-  /** Lines 11 to 21. After a restart the node goes on behind its last vote. */
+  /** Starts a round (lines 11 to 21). After a restart, the node continues after its last vote. */
   enterRound(round: number): void {
     if (round > 0) console.log(`entering round ${round} of height ${this.height}`)
     this.round = round
@@ -174,7 +174,10 @@ export class Rounds extends Replica {
     this.publish({ kind, height: this.height, round: this.round, validator: this.name, hash })
   }
 
-  /** A validator signs only forwards. So one that lost its blocks is silent until it is back at its last signature. */
+  /**
+   * A validator never signs below its last signature. So one that has lost its blocks stays silent until it has caught
+   * up to that point.
+   */
   maySign({ height, round, kind }: Signed): boolean {
     const last = this.lastSigned
     return !last || (height - last.height || round - last.round || kinds.indexOf(kind) - kinds.indexOf(last.kind)) > 0
@@ -205,7 +208,7 @@ export class Rounds extends Replica {
     return this.isQuorum(this.tally.signers(round, kind, hash))
   }
 
-  /** Line 49. */
+  /** Decides on a block that has a quorum of precommits (line 49). */
   #decide(): boolean {
     const decided = this.tally.proposals().find(({ round, hash }) => this.hasQuorum(round, 'precommit', hash))
     if (decided) this.commit(decided)
@@ -216,7 +219,9 @@ export class Rounds extends Replica {
     this.adopt([...this.chain, { ...block, round, signers: this.tally.signers(round, 'precommit', hash) }])
   }
 
-  /** Line 55. A proposal also ends the pause. */
+  /**
+   * Skips to a later round that other validators have reached (line 55). A proposal also ends the pause after a commit.
+   */
   #skipRounds(): boolean {
     const later = this.tally
       .all()
@@ -226,7 +231,7 @@ export class Rounds extends Replica {
     return true
   }
 
-  /** Lines 22 to 33. */
+  /** Prevotes on the proposal of this round (lines 22 to 33). */
   #prevote(): boolean {
     const proposal = this.tally.proposal(this.round)
     if (this.step !== 'propose' || !proposal || !this.isReady(proposal)) return false
@@ -252,7 +257,7 @@ export class Rounds extends Replica {
     return parent === this.head.hash && time > this.head.time
   }
 
-  /** Lines 36 to 46. */
+  /** Precommits after a quorum of prevotes (lines 36 to 46). */
   #precommit(): boolean {
     if (this.step === 'wait' || this.step === 'propose') return false
     const proposal = this.tally.proposal(this.round)

@@ -23,7 +23,7 @@ export interface State {
   pastSets: Record<number, Weights>
   /** The validator with the highest priority proposes, as in Tendermint. */
   priorities: Record<string, number>
-  /** It breaks the ties between priorities. */
+  /** The seed breaks ties between priorities. */
   seed: string
   ceremony: { status: 'open' | 'succeeded' | 'failed'; contributors: string[] }
   /** What each validator has earned. It gets them as its balance when its unbonding ends. */

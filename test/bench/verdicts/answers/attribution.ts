@@ -26,7 +26,10 @@ function failsByChange({ record, log }: ProxiedRun, own: Hit): boolean {
   return judge({ ...record, answerChecks }).findings.some(({ id, passed }) => id === 'answers' && passed === false)
 }
 
-/** The record cuts a long request short. */
+/**
+ * Returns whether a change affected one of the two answers. The record shortens long requests, so the comparison allows
+ * for that.
+ */
 const hasPart = (hit: Hit, { first, second }: AnswerPair): boolean =>
   [first, second].some(
     ({ node, request }) => node === PROXIED_NODE && hit.request.startsWith(request.replace(/…$/, '')),

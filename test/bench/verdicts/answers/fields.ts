@@ -6,13 +6,16 @@ import type { Chance } from '../../../../foundation/math/chance.ts'
 type Value = string | number | boolean | LargeInteger
 
 export interface Leaf {
-  /** Such as `result.logs[3].data`. */
+  /** This is the path of the value, such as `result.logs[3].data`. */
   readonly path: string
   readonly value: Value
   replace(value: Value): void
 }
 
-/** Returns the leaves in `parent[key]`. Nulls and empty lists are none, because no other value has their type. */
+/**
+ * Returns the leaves in `parent[key]`. Nulls and empty lists are left out, because there is no other value of their
+ * type to change them to.
+ */
 export function leavesOf(parent: object, key: string, path = key): Leaf[] {
   const value: unknown = Reflect.get(parent, key)
   if (value === null || value === undefined) return []

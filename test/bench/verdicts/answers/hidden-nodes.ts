@@ -141,6 +141,6 @@ function btcd(args: readonly string[], hiddenPort: number): HiddenNode {
   }
 }
 
-/** Each takes the arguments that Trellis gave to the program. */
+/** Each of these functions takes the arguments that Trellis gave to the client's program. */
 export const hiddenNodes = { geth, cometbft, cosmos: cometbft, btcd }
 export type ProxiedClient = keyof typeof hiddenNodes

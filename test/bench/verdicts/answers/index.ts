@@ -19,12 +19,17 @@ import type { Hit, PlannedBug } from './tamperer.ts'
 
 type Sort = PlannedBug['sort']
 
-/** More would hide each other. */
+/** One run has at most this many bugs, because more would hide each other. */
 const BUGS_PER_RUN = { change: 40, error: 3 }
 const CHANGES_PER_ERROR = 8
-/** A kind that is asked less often in a run may never be asked again after its first error. */
+/**
+ * Errors are planted only in kinds of requests that occur this often in a run. A rarer kind may never be asked again
+ * after its first error.
+ */
 const MIN_REQUESTS = 8
-/** A run may not reach the answer that was drawn, or that answer may lack the field. */
+/**
+ * A bug gets this many tries, because a run may not reach the answer that was drawn, or that answer may lack the field.
+ */
 const TRIES = 3
 const MAX_SHOWN_CHARS = 160
 

@@ -11,7 +11,7 @@ export interface PlannedBug {
   readonly after: number
   /** Limits a change to this field, and so to the next answer that has it. */
   readonly field?: string | undefined
-  /** Seeds its choices, and names it in the log and in the text of an error. */
+  /** The id seeds the bug's random choices, and names the bug in the log and in the text of an error. */
   readonly id: string
 }
 

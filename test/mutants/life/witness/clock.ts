@@ -1,4 +1,5 @@
-// Preloaded into the nodes of a witness. It moves the wall clock, and holds the chain at a height by stopping the timeouts.
+// This module is preloaded into the nodes of a witness, which is a scenario that shows a bug without Trellis. It moves
+// the wall clock, and holds the chain at a height by stopping the timeouts.
 import { readFileSync } from 'node:fs'
 
 const POLL_MS = 25

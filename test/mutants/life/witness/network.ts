@@ -1,4 +1,5 @@
-// Four validators and a full node with a fast block interval. The chain grows only as far as a witness asks.
+// The network of a witness, which is a scenario that shows a bug without Trellis. It has four validators and a full
+// node with a short block interval, and its chain grows only as far as the witness asks.
 import { execFile } from 'node:child_process'
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
