@@ -75,7 +75,7 @@ export interface TestnetDocument {
        */
       envFiles?: string[]
       /**
-       * If several Testnets have the same `files`: the services besides its nodes that belong to this one. By default, a service belongs to the last Testnet that it needs, by `depends_on` or an address, or else to the first that needs it. Testnets are ordered by `dependsOn`, and then by name. From 1 to 256 items.
+       * If several Testnets have the same `files`: the services that belong to this Testnet besides its nodes. By default, a service belongs to the last Testnet that it needs, by `depends_on` or an address, or else to the first that needs it. Testnets are ordered by `dependsOn`, and then by name. From 1 to 256 items.
        *
        * @minItems 1
        * @maxItems 256
@@ -109,17 +109,17 @@ export interface TestnetDocument {
        */
       others?: {
         /**
-         * Its name in faults and verdicts. At most 63 characters.
+         * The name of the service in faults and verdicts. At most 63 characters.
          */
         name: string
         /**
-         * The nodes that depend on it or name its address. At most 256 items.
+         * The nodes that depend on the service or name its address. At most 256 items.
          *
          * @maxItems 256
          */
         neededBy: string[]
         /**
-         * For one of `relayers`: what it uses. At most 1024 items.
+         * For one of `relayers`: what the service uses. At most 1024 items.
          *
          * @maxItems 1024
          */
@@ -129,7 +129,7 @@ export interface TestnetDocument {
          */
         mayFinish: boolean
         /**
-         * Whether `allowExits` names it.
+         * Whether `allowExits` names the service.
          */
         allowsExits: boolean
         /**
@@ -162,7 +162,7 @@ export interface TestnetDocument {
        */
       execution?: 'geth'
       /**
-       * Structure of Trellis' own chain. `chain`: one block of each height counts. `dag`: a block also merges blocks that were produced in parallel; needs the stack kademlia. Default: `dag` with that stack, otherwise `chain`.
+       * Structure of Trellis' own chain. `chain`: one block of each height counts. `dag`: a block also merges blocks that were produced in parallel. It needs the stack kademlia. Default: `dag` with that stack, otherwise `chain`.
        */
       consensus?: 'chain' | 'dag'
       /**
@@ -178,7 +178,7 @@ export interface TestnetDocument {
          */
         checkpointInterval?: number
         /**
-         * Share of the validators' weight whose votes justify a checkpoint. `2/3` is safe while less than a third of the weight is faulty. With `1/2` or less, the sides of a partition can finalize conflicting blocks; use that for experiments with `expect: apart`. With `protocol: exec` the field changes nothing in your chain, and tells the verdict which quorum it has. There `1/2` means more than half, as in Raft. Default: `2/3`. A fraction, at most `1/1`.
+         * Share of the validators' weight whose votes justify a checkpoint. `2/3` is safe while less than a third of the weight is faulty. With `1/2` or less, the sides of a partition can finalize conflicting blocks. Use that for experiments with `expect: apart`. With `protocol: exec` the field changes nothing in your chain, and tells the verdict which quorum it has. There `1/2` means more than half, as in Raft. Default: `2/3`. A fraction, at most `1/1`.
          */
         quorum?: string
       }
@@ -238,7 +238,7 @@ export interface TestnetDocument {
        */
       promises?: {
         /**
-         * Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `leader`: one validator produces all blocks until another one replaces it, as in Raft. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin and with `exec.produce`, `duties` with `api: beacon`, `unknown` for exec.
+         * Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: like `turns`, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `leader`: one validator produces all blocks until another one replaces it, as in Raft. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin and with `exec.produce`, `duties` with `api: beacon`, `unknown` for exec.
          */
         blocks?: 'lottery' | 'turns' | 'slots' | 'duties' | 'leader' | 'unknown'
         /**
@@ -250,7 +250,7 @@ export interface TestnetDocument {
          */
         finality?: 'checkpoints' | 'instant' | 'reported' | 'none'
         /**
-         * Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. For `finality: checkpoints` or `reported` only. With `reported`, write it if the first final block takes more than half of `steadyState.within`. Default: three epochs with `blocks: duties`, otherwise measured before the faults. From 0 to 100000.
+         * Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. It applies only to `finality: checkpoints` and `reported`. With `reported`, write it if the first final block takes more than half of `steadyState.within`. Default: three epochs with `blocks: duties`, otherwise measured before the faults. From 0 to 100000.
          */
         finalityDistance?: number
         /**
@@ -270,7 +270,7 @@ export interface TestnetDocument {
          */
         survivesCrash?: 'blocks' | 'finalized' | 'nothing' | 'unknown'
         /**
-         * What the timestamp of a block means. `production`: the moment at which it was produced. `other`: anything else, such as the time of a template or of an earlier vote; Trellis then uses the time at which it first saw the block. Default: `other` with `api: ethereum`, and with `api: bitcoin` unless `produce` marks the blocks; otherwise `production`.
+         * What the timestamp of a block means. `production`: the moment at which it was produced. `other`: anything else, such as the time of a template or of an earlier vote. Trellis then uses the time at which it first saw the block. Default: `other` with `api: ethereum`, and with `api: bitcoin` unless `produce` marks the blocks; otherwise `production`.
          */
         blockTimes?: 'production' | 'other'
         /**
@@ -282,13 +282,13 @@ export interface TestnetDocument {
          */
         repeatsTransactions?: boolean
         /**
-         * What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. `expiry`: transactions are valid only for a few blocks or seconds, and a fault on any node may have delayed this one. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, also `reorg` with `api: bitcoin`, otherwise `[restart]`. At most 4 items.
+         * The events after which a transaction that a node has accepted may be lost. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full. If that node is no validator, a refusal by any node counts. `reorg`: that node reverted blocks. `expiry`: transactions are valid only for a few blocks or seconds, and a fault on any node may have delayed this one. Trellis must have seen the event while the transaction waited, and before it was overdue. No event excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, also `reorg` with `api: bitcoin`, otherwise `[restart]`. At most 4 items.
          *
          * @maxItems 4
          */
         losesTransactionsOn?: ('restart' | 'full-mempool' | 'reorg' | 'expiry')[]
         /**
-         * Set `true` if a node announces a transaction only once, and not to peers that connect later. A transaction that waited during a fault, or before the nodes had recovered, then need not be included, unless the node that accepted it is a validator and has kept running. Default: `true` for bitcoin, otherwise `false`.
+         * Set `true` if a node announces a transaction only once, and not to peers that connect later. A transaction that waited during a fault, or before the nodes had recovered, then need not be included. It must still be included if the node that accepted it is a validator and has kept running. Default: `true` for bitcoin, otherwise `false`.
          */
         offersTransactionsOnce?: boolean
         /**
@@ -312,7 +312,7 @@ export interface TestnetDocument {
          */
         freshReads?: boolean
         /**
-         * Set `false` if a sender pays another fee than its receipt shows, or if the chain takes a tax. A transfer may then cost more than its signed limit, and deliver less than its amount. An account's balance after each of its payments is then learned from reads, which must still agree with each other and with what it receives. Default: `true`.
+         * Set `false` if a sender pays another fee than its receipt shows, or if the chain takes a tax. A transfer may then cost more than its signed limit, and deliver less than its amount. An account's balance after each of its payments is then learned from reads. These must still agree with each other and with what it receives. Default: `true`.
          */
         receiptsShowFees?: boolean
         /**
@@ -328,13 +328,13 @@ export interface TestnetDocument {
          */
         haltMessage?: string
         /**
-         * Public bugs of the client. A failure with a listed symptom, on a node that ran a listed release, is reported as known: its check gets no tick, but the run can pass. Every other failure still counts. A list replaces that of the preset, so with `[]` these bugs fail a run. Default: for cometbft and cosmos, `index-lost-at-crash` and `index-lost-at-shutdown` of the releases that report 0.38 or 0.39; for btcd, `confirmed-in-mempool` of 0.26; otherwise none. At most 32 items.
+         * Public bugs of the client. A failure with a listed symptom, on a node that ran a listed release, is reported as known. Its check gets no tick, but the run can pass. Every other failure still counts. A list replaces that of the preset, so with `[]` these bugs fail a run. Default: for cometbft and cosmos, `index-lost-at-crash` and `index-lost-at-shutdown` of the releases that report 0.38 or 0.39; for btcd, `confirmed-in-mempool` of 0.26; otherwise none. At most 32 items.
          *
          * @maxItems 32
          */
         knownBugs?: {
           /**
-           * The kind of failure. Another bug with the same symptom also counts as known. `lost-transaction`: an accepted transaction is in no block and no mempool. `stuck-transaction`: one stays in a mempool. `executed-twice`: one succeeds twice. `executed-after-refusal`: one succeeds although it was refused. `double-spend`: two conflicting ones succeed. `wrong-receipt`: a receipt contradicts its transaction. `wrong-commitment`: the content of a block does not fit a hash or a sum in its header. `changed-result`: two readings of a block have different results. `changed-answer`: two whole answers about a block differ. `index-lost-at-crash`: a node finds no transaction of a block that it got just before it crashed, was killed or lost power. `index-lost-at-shutdown`: the same for a block that it got during a clean shutdown, or just before it. `confirmed-in-mempool`: it says that a transaction of its blocks is still in its mempool. `not-indexed`: it does not find any other transaction of its blocks. `found-above-head-after-crash`: it finds one in a block that it lost in a crash, and that is still above its head. `wrong-lookup`: it names any other wrong block or result for one. `stale-read`: a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node. `wrong-read`: a read equals no such state. `wrong-events`: the events of a range differ from those of its blocks. `lasting-error`: a healthy node keeps failing a request that it promises to serve.
+           * The kind of failure. Another bug with the same symptom also counts as known. `lost-transaction`: an accepted transaction is in no block and no mempool. `stuck-transaction`: a transaction stays in a mempool. `executed-twice`: a transaction succeeds twice. `executed-after-refusal`: a transaction succeeds although it was refused. `double-spend`: two conflicting transactions succeed. `wrong-receipt`: a receipt contradicts its transaction. `wrong-commitment`: the content of a block does not fit a hash or a sum in its header. `changed-result`: two readings of a block have different results. `changed-answer`: two whole answers about a block differ. `index-lost-at-crash`: a node finds no transaction of a block that it got just before it crashed, was killed or lost power. `index-lost-at-shutdown`: the same for a block that it got during a clean shutdown, or just before it. `confirmed-in-mempool`: a node says that a transaction of its blocks is still in its mempool. `not-indexed`: a node does not find any other transaction of its blocks. `found-above-head-after-crash`: a node finds a transaction in a block that it lost in a crash, and that is still above its head. `wrong-lookup`: a node names any other wrong block or result for a transaction. `stale-read`: a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node. `wrong-read`: a read equals no such state. `wrong-events`: the events of a range differ from those of its blocks. `lasting-error`: a healthy node keeps failing a request that it promises to serve.
            */
           symptom:
             | 'lost-transaction'
@@ -400,7 +400,7 @@ export interface TestnetDocument {
            */
           lasts?: number | string
           /**
-           * With `false` a run does not wait for the next boundary after its last fault. Faults can still aim at it, and the verdict names it. Default: `true`, except in the entries that a preset has by default.
+           * With `false` a run does not wait for the next boundary after its last fault. Faults can still aim at that boundary, and the verdict names it. Default: `true`, except in the entries that a preset has by default.
            */
           wait?: boolean
         }
@@ -427,7 +427,7 @@ export interface TestnetDocument {
        */
       topology?: {
         /**
-         * `discovered`: nodes find each other through a group of role `bootstrap`; clients of other projects without such a group get `full`. The other shapes give each node fixed peers. `full`: all others. `ring`: its two neighbours. `star`: the first node. `random`: at least `degree` others. `full` and `star` allow 65 nodes. Default: `discovered`.
+         * `discovered`: nodes find each other through a group of role `bootstrap`. Clients of other projects without such a group get `full`. The other shapes give each node fixed peers. `full`: all others. `ring`: its two neighbours. `star`: the first node. `random`: at least `degree` others. `full` and `star` allow 65 nodes. Default: `discovered`.
          */
         shape?: 'discovered' | 'full' | 'ring' | 'star' | 'random'
         /**
@@ -616,7 +616,7 @@ export interface TestnetDocument {
          */
         addressBuckets?: boolean
         /**
-         * Before a node drops a once working address from its full address book, it dials it, and keeps it if it answers. Default: `true`.
+         * Before a node drops an address that once worked from its full address book, it dials the address, and keeps it if a peer answers. Default: `true`.
          */
         testBeforeEvict?: boolean
         /**
@@ -704,7 +704,7 @@ export interface TestnetDocument {
        */
       storage?: SpecDefaultsStorage
       /**
-       * On Kubernetes: the placement, labels and annotations of the pods (docs/guides/kubernetes/platform.md), and what their images need (docs/guides/kubernetes/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs.
+       * On Kubernetes: the placement, labels and annotations of the pods (docs/guides/kubernetes/platform.md), and what their images need (docs/guides/kubernetes/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart. Every other field replaces theirs.
        */
       pod?: SpecDefaultsPod
     }
@@ -817,7 +817,7 @@ export interface TestnetDocument {
           [k: string]: string
         }
         /**
-         * With `api: ethereum`, for a client whose API does not say which validator it is: by the name of each node, the file in its container that has only its validator's private key or address, in hex. Trellis reads it when the testnet starts and keeps only the address, so the keys may be new in every run.
+         * With `api: ethereum`, for a client whose API does not say which validator it is. For each node by name, this is a file in its container with only its validator's private key or address, in hex. Trellis reads the file when the testnet starts and keeps only the address, so the keys may be new in every run.
          */
         keyFiles?: {
           [k: string]: string
@@ -897,7 +897,7 @@ export interface TestnetDocument {
          */
         resume?: string[]
         /**
-         * Cuts the node from the node `{other.name}`, for the fault `partition`; it runs for both ends of each link. Without a placeholder `{other.*}`, it cuts the node from all others. Needs `heal`. From 1 to 64 items.
+         * Cuts the node from the node `{other.name}`, for the fault `partition`. It runs for both ends of each link. Without a placeholder `{other.*}`, it cuts the node from all others. Needs `heal`. From 1 to 64 items.
          *
          * @minItems 1
          * @maxItems 64
@@ -941,7 +941,7 @@ export interface TestnetDocument {
        */
       reachable?: boolean
       /**
-       * The groups whose nodes these nodes dial, such as the sentries of validators. Their only other peers are the nodes of groups that list this group. Needs a `network.topology.shape` other than `discovered`, which connects the groups without this field. Default: the peers of the topology. From 1 to 64 items.
+       * The groups whose nodes these nodes dial, such as the sentries of validators. Their only other peers are the nodes of groups that list this group. Needs a `network.topology.shape` other than `discovered`. That topology connects the groups without this field. Default: the peers of the topology. From 1 to 64 items.
        *
        * @minItems 1
        * @maxItems 64
@@ -952,7 +952,7 @@ export interface TestnetDocument {
        */
       image?: string
       /**
-       * The program that the nodes run, with a `chain.protocol` other than `trellis`, or their execution client (docs/guides/presets/README.md). A name is short for `{ preset: NAME }`. Default: the protocol's usual client.
+       * The program that the nodes run. With the protocol `trellis`, it is their execution client (docs/guides/presets/README.md). A name is short for `{ preset: NAME }`. Default: the protocol's usual client.
        */
       client?:
         | 'cometbft'
@@ -968,7 +968,7 @@ export interface TestnetDocument {
              */
             preset?: 'cometbft' | 'cosmos' | 'btcd' | 'geth' | 'bitcoind' | 'etcd' | 'monero'
             /**
-             * A file of `kind: Preset`: its path relative to this file, or the name of an npm package. The other fields and `spec.chain` override its fields. For a cluster, `trellis up` and `trellis plan --resolved` replace it with them (docs/guides/write-a-preset.md). At most 4096 characters.
+             * A file of `kind: Preset`: its path relative to this file, or the name of an npm package. The other fields and `spec.chain` override its fields. For a cluster, `trellis up` and `trellis plan --resolved` replace this field with the content of the preset (docs/guides/write-a-preset.md). At most 4096 characters.
              */
             from?: string
             /**
@@ -976,7 +976,7 @@ export interface TestnetDocument {
              */
             exec?: {
               /**
-               * The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets its `stopSignal`. A word that begins with `./` or `../` is a path relative to this file, and the program `{node}` is Trellis' own Node.js. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{password}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.publicKey}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{port.NAME}`, `{peers}`, `{members}`, `{peer}`, `{member}` (docs/guides/own-client.md). From 1 to 64 items.
+               * The program and its arguments. It is required without a preset. It runs in the node's folder and must stay in the foreground until it gets its `stopSignal`. A word that begins with `./` or `../` is a path relative to this file. The program `{node}` is Trellis' own Node.js. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{password}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.publicKey}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{port.NAME}`, `{peers}`, `{members}`, `{peer}`, `{member}` (docs/guides/own-client.md). From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
@@ -1023,25 +1023,25 @@ export interface TestnetDocument {
                 connects?: string
               }[]
               /**
-               * Ports by name, outside of 17400 to 17999: a number for TCP, or a text such as `9000/udp`. Commands get them as `{port.NAME}`, because on one machine Trellis may move them. Default: those of the preset, or `p2p: 17450` and `api: 17451`.
+               * Ports by name, outside of 17400 to 17999: a number for TCP, or a text such as `9000/udp`. On one machine Trellis may move them, so commands get them as `{port.NAME}`. Default: those of the preset, or `p2p: 17450` and `api: 17451`.
                */
               ports?: {
                 [k: string]: number | string
               }
               /**
-               * The URLs that applications use, by name, with `{host}` and `{port.NAME}`; an empty text removes one. Prometheus scrapes `metrics`, and with `api: ethereum` Trellis looks there for a full mempool that the answers hide. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` that neither peers nor `listens` name (docs/guides/applications.md).
+               * The URLs that applications use, by name. They may contain `{host}` and `{port.NAME}`. An empty text removes an endpoint. Prometheus scrapes `metrics`. With `api: ethereum`, Trellis also looks there for a full mempool that the answers hide. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` that neither peers nor `listens` name (docs/guides/applications.md).
                */
               endpoints?: {
                 [k: string]: string
               }
               /**
-               * On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. A URL that names such a method is refused too. With this field those ports take no other body than JSON-RPC, and no TLS unless the preset sets it up, and the program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter. At most 128 items.
+               * On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. A URL that names such a method is refused too. With this field, those ports accept only JSON-RPC bodies. They accept TLS only if the preset sets it up. The program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter. At most 128 items.
                *
                * @maxItems 128
                */
               closedMethods?: string[]
               /**
-               * The accounts that your genesis funds, for `trellis env` and the library; the first group that lists any counts. Trellis spends from them only if the file has `spec.load`. With `api: ethereum`, the richest one then moves at most a quarter of its balance to the workload's own accounts, where the rest stays for later runs. Their keys are public, except for nodes that already run: there they derive from the first key of this list. With `api: cometbft` on a chain of the Cosmos SDK, they all send transfers to each other. Default: the preset's. At most 64 items.
+               * The accounts that your genesis funds, for `trellis env` and the library. Only the first group that lists any counts. Trellis spends from them only if the file has `spec.load`. With `api: ethereum`, the richest one then moves at most a quarter of its balance to the workload's own accounts. What is left stays there for later runs. The keys of those accounts are public, except with nodes that already run, where they derive from the first key of this list. With `api: cometbft` on a chain of the Cosmos SDK, the listed accounts send transfers to each other. Default: the preset's. At most 64 items.
                *
                * @maxItems 64
                */
@@ -1056,7 +1056,7 @@ export interface TestnetDocument {
                 privateKey: string
               }[]
               /**
-               * Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain `{home}`, `{chain}`, `{genesis}`, `{nodes}`. `{nodes}` is a JSON file with a list of all nodes. Each has `name`, `group`, `index`, `weight`, a field for each placeholder of a key, an id or the validator (`key`, `id.enode`, `validator.index` and so on), on a twin `twinOf`, and with direct connections or in pods `host`, `port` and `port.NAME`. All values but `weight` are texts. The commands can hand over ids and accounts in trellis-identities.json (docs/guides/own-client.md). At most 16 items.
+               * Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain `{home}`, `{chain}`, `{genesis}`, `{nodes}`. `{nodes}` is a JSON file with a list of all nodes. Each has `name`, `group`, `index`, `weight`, and a field for each placeholder of a key, an id or the validator (`key`, `id.enode`, `validator.index` and so on). A twin also has `twinOf`. With direct connections or in pods, a node also has `host`, `port` and `port.NAME`. All values but `weight` are texts. The commands can hand over ids and accounts in trellis-identities.json (docs/guides/own-client.md). At most 16 items.
                *
                * @maxItems 16
                */
@@ -1068,7 +1068,7 @@ export interface TestnetDocument {
                */
               prepare?: string[][]
               /**
-               * How long the client may take from its start to its first answer, and each command of `setup` and `prepare` to end. Default: `25s` for the answer, `5m` for a command. A duration, from `1s` to `1h`.
+               * How long the client may take from its start to its first answer. It also limits each command of `setup` and `prepare`. Default: `25s` for the answer, `5m` for a command. A duration, from `1s` to `1h`.
                */
               startTimeout?: string
               /**
@@ -1080,13 +1080,13 @@ export interface TestnetDocument {
                */
               stopSignal?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT' | 'SIGHUP' | 'SIGUSR1' | 'SIGUSR2'
               /**
-               * The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. A client that has not answered yet may also exit with 1, unless it is a service or geth. At most 16 items.
+               * The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other code fails a run. So does every exit that was not requested. A client that has not answered yet may also exit with 1, unless it is a service or geth. At most 16 items.
                *
                * @maxItems 16
                */
               cleanExitCodes?: number[]
               /**
-               * The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in, and so is `transaction-panic`, which gives only a remark in a run that generates transactions (docs/guides/assertions.md).
+               * The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in. So is `transaction-panic`, which gives only a remark in a run that generates transactions (docs/guides/assertions.md).
                */
               alarms?: {
                 [k: string]: string | false | SpecGroupsClientExecAlarms
@@ -1099,14 +1099,14 @@ export interface TestnetDocument {
                */
               status?: string[]
               /**
-               * Like `status`, but the command keeps running: for each line with a height on its standard input, it prints the JSON as one line. From 1 to 64 items.
+               * Like `status`, but the command keeps running. For each line with a height on its standard input, it prints the JSON as one line. From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
                */
               watch?: string[]
               /**
-               * The command that reads the data of the stopped client, and prints the height of the newest block in it, or JSON with `height` and `hash`. It runs before each start on old data, must end within `startTimeout`, and must not change the data. Blocks in a write-ahead log count. With it, Trellis measures the durability of a client that does not answer without its peers. From 1 to 64 items.
+               * The command that reads the data of the stopped client, and prints the height of the newest block in it, or JSON with `height` and `hash`. It runs before each start on old data. It must end within `startTimeout`, and must not change the data. Blocks in a write-ahead log count. With this command, Trellis measures the durability of a client that does not answer without its peers. From 1 to 64 items.
                *
                * @minItems 1
                * @maxItems 64
@@ -1122,11 +1122,11 @@ export interface TestnetDocument {
                 | 'beacon'
                 | {
                     /**
-                     * The standard API that the client serves. Without it, `head` and one of `block` and `blocks` map its API. With it, they replace single fields, apart from `height`, `hash` and `parent`. Their expressions then read the block at `$height` and `$hash` (from `eth_getBlockByHash`, `getblock`, `block` or `/eth/v2/beacon/blocks`), unless they have a request of their own.
+                     * The standard API that the client serves. Without it, `head` and one of `block` and `blocks` map its API. With it, they only replace single fields, but never `height`, `hash` or `parent`. Their expressions then read the block at `$height` and `$hash` (from `eth_getBlockByHash`, `getblock`, `block` or `/eth/v2/beacon/blocks`), unless they have a request of their own.
                      */
                     standard?: 'ethereum' | 'bitcoin' | 'cometbft' | 'beacon'
                     /**
-                     * Where the client serves its API: an http or https URL, with a user and a password if it needs them. All requests keep its query. Default: `http://{host}:{port.api}`. At most 4096 characters.
+                     * Where the client serves its API: an http or https URL, with a user and a password if it needs them. All requests keep the query of this URL. Default: `http://{host}:{port.api}`. At most 4096 characters.
                      */
                     url?: string
                     /**
@@ -1140,15 +1140,15 @@ export interface TestnetDocument {
                      */
                     tls?: {
                       /**
-                       * The PEM file with the issuer of the server's certificate, or with that certificate if it is self-signed. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file. At most 4096 characters.
+                       * The PEM file with the issuer of the server's certificate, or with that certificate if it is self-signed. The path is relative to the node's folder. If it begins with `./`, or the node is attached, it is relative to this file. At most 4096 characters.
                        */
                       ca?: string
                       /**
-                       * The PEM file with the client certificate that Trellis presents. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file. At most 4096 characters.
+                       * The PEM file with the client certificate that Trellis presents. The path is relative to the node's folder. If it begins with `./`, or the node is attached, it is relative to this file. At most 4096 characters.
                        */
                       cert?: string
                       /**
-                       * The PEM file with the key of `cert`, unless that file contains it. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file. At most 4096 characters.
+                       * The PEM file with the key of `cert`, unless that file contains it. The path is relative to the node's folder. If it begins with `./`, or the node is attached, it is relative to this file. At most 4096 characters.
                        */
                       key?: string
                       /**
@@ -1161,7 +1161,7 @@ export interface TestnetDocument {
                       verify?: boolean
                     }
                     /**
-                     * The file in which the client writes `user:password`. Trellis reads it for each request. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file. At most 4096 characters.
+                     * The file in which the client writes `user:password`. Trellis reads it for each request. The path is relative to the node's folder. If it begins with `./`, or the node is attached, it is relative to this file. At most 4096 characters.
                      */
                     cookieFile?: string
                     /**
@@ -1274,35 +1274,35 @@ export interface TestnetDocument {
                        */
                       height?: string
                       /**
-                       * Its hash. Default: `hash`. At most 4096 characters.
+                       * The hash of the block. Default: `hash`. At most 4096 characters.
                        */
                       hash?: string
                       /**
-                       * The hash of its parent. Default: `parent`. At most 4096 characters.
+                       * The hash of the parent block. Default: `parent`. At most 4096 characters.
                        */
                       parent?: string
                       /**
-                       * Its time, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`. At most 4096 characters.
+                       * The time of the block, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`. At most 4096 characters.
                        */
                       time?: string
                       /**
-                       * The name or public key of the validator that produced it. At most 4096 characters.
+                       * The name or public key of the validator that produced the block. At most 4096 characters.
                        */
                       producer?: string
                       /**
-                       * The ids of its transactions. `exec.submit` needs them. An item may also be an object with `id`, and with `failure` if it failed, or the `key` and `value` that it wrote. At most 4096 characters.
+                       * The ids of the transactions in the block, which `exec.submit` needs. An item may also be an object with `id`. It then has `failure` if it failed, or the `key` and `value` that it wrote. At most 4096 characters.
                        */
                       transactions?: string
                       /**
-                       * The validators that signed it. At most 4096 characters.
+                       * The validators that signed the block. At most 4096 characters.
                        */
                       signers?: string
                       /**
-                       * The validators against which it contains a proof of double signing. At most 4096 characters.
+                       * The validators against which the block contains a proof of double signing. At most 4096 characters.
                        */
                       doubleSigners?: string
                       /**
-                       * The validator whose turn follows it. At most 4096 characters.
+                       * The validator whose turn is next. At most 4096 characters.
                        */
                       nextProposer?: string
                     }
@@ -1343,40 +1343,40 @@ export interface TestnetDocument {
                        */
                       height?: string
                       /**
-                       * Its hash. Default: `hash`. At most 4096 characters.
+                       * The hash of the block. Default: `hash`. At most 4096 characters.
                        */
                       hash?: string
                       /**
-                       * The hash of its parent. Default: `parent`. At most 4096 characters.
+                       * The hash of the parent block. Default: `parent`. At most 4096 characters.
                        */
                       parent?: string
                       /**
-                       * Its time, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`. At most 4096 characters.
+                       * The time of the block, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`. At most 4096 characters.
                        */
                       time?: string
                       /**
-                       * The name or public key of the validator that produced it. At most 4096 characters.
+                       * The name or public key of the validator that produced the block. At most 4096 characters.
                        */
                       producer?: string
                       /**
-                       * The ids of its transactions. `exec.submit` needs them. An item may also be an object with `id`, and with `failure` if it failed, or the `key` and `value` that it wrote. At most 4096 characters.
+                       * The ids of the transactions in the block, which `exec.submit` needs. An item may also be an object with `id`. It then has `failure` if it failed, or the `key` and `value` that it wrote. At most 4096 characters.
                        */
                       transactions?: string
                       /**
-                       * The validators that signed it. At most 4096 characters.
+                       * The validators that signed the block. At most 4096 characters.
                        */
                       signers?: string
                       /**
-                       * The validators against which it contains a proof of double signing. At most 4096 characters.
+                       * The validators against which the block contains a proof of double signing. At most 4096 characters.
                        */
                       doubleSigners?: string
                       /**
-                       * The validator whose turn follows it. At most 4096 characters.
+                       * The validator whose turn is next. At most 4096 characters.
                        */
                       nextProposer?: string
                     }
                     /**
-                     * Requests about the block at `$height` with `$hash`, by names of your choice. Their whole answers must be the same on every node and at every time. With `standard`, they are asked besides the usual ones.
+                     * Requests about the block at `$height` with `$hash`, by names of your choice. Their whole answers must be the same on every node and at every time. With `standard`, they are sent besides the usual ones.
                      */
                     compare?: {
                       [k: string]: {
@@ -1412,7 +1412,7 @@ export interface TestnetDocument {
                     }
                   }
               /**
-               * The command that sends the text `{transaction}` as a transaction and prints its id within 10 s, or such a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions.
+               * The command that sends the text `{transaction}` as a transaction and prints its id within 10 s. It may also be a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions.
                */
               submit?:
                 | string[]
@@ -1438,7 +1438,7 @@ export interface TestnetDocument {
                      */
                     body?: unknown
                     /**
-                     * The id of the transaction, as blocks list it. Default: the answer. Computed from `$transaction` alone, it is also known after a timeout. At most 4096 characters.
+                     * The id of the transaction, as blocks list it. If it is computed from `$transaction` alone, it is also known after a timeout. Default: the answer. At most 4096 characters.
                      */
                     id?: string
                     /**
@@ -1479,7 +1479,7 @@ export interface TestnetDocument {
                  */
                 body?: unknown
                 /**
-                 * True for an answer which says that the node does not know it. Default: HTTP 404, or `null`. At most 4096 characters.
+                 * True for an answer which says that the node does not know the transaction. Default: HTTP 404, or `null`. At most 4096 characters.
                  */
                 absent?: string
                 /**
@@ -1564,7 +1564,7 @@ export interface TestnetDocument {
                     hash?: string
                   }
               /**
-               * How the fault `validator` changes the set: a command or a request for each change, which runs in the node that it is about and must end within 30 s. `{weight}` is in the units of the Testnet's `weight`. With `join`, full nodes get a validator key too (docs/guides/validators.md). Default: what the preset or the standard API can do.
+               * How the fault `validator` changes the set: a command or a request for each change. It runs in the node whose place changes, and must end within 30 s. `{weight}` is in the units of the Testnet's `weight`. With `join`, full nodes get a validator key too (docs/guides/validators.md). Default: what the preset or the standard API can do.
                */
               validators?: {
                 /**
@@ -1584,7 +1584,7 @@ export interface TestnetDocument {
                  */
                 unjail?: string[] | SpecGroupsClientExecValidatorsJoin
                 /**
-                 * For a cluster like etcd, whose removed members cannot run on. The commands then run in another validator, which gets the name of the node as `{target}` and repeats them until they succeed. Trellis kills the node before `leave`, which must add it again without a vote. It then starts without any data, and from then on with these further arguments. At most 64 items.
+                 * For a cluster like etcd, whose removed members cannot keep running: the further arguments with which a node rejoins. The commands then run in another validator, which gets the name of the node as `{target}` and repeats them until they succeed. Trellis kills the node before `leave`, which must add it again without a vote. The node then starts without any data, and keeps these arguments. At most 64 items.
                  *
                  * @maxItems 64
                  */
@@ -1595,7 +1595,7 @@ export interface TestnetDocument {
                */
               peer?: string
               /**
-               * Which peers a node dials, and gets in `{peers}`. With `all`, both nodes of a pair list each other. With `once` only one does, for a client that cannot handle two connections to a peer; pods with direct connections ignore that. Default: `once` with the presets cometbft, cosmos, btcd and geth, otherwise `all`.
+               * Which peers a node dials, and gets in `{peers}`. With `all`, both nodes of a pair list each other. With `once` only one does, for a client that cannot handle two connections to a peer. Pods with direct connections ignore `once`. Default: `once` with the presets cometbft, cosmos, btcd and geth, otherwise `all`.
                */
               dials?: 'all' | 'once'
               /**
@@ -1622,13 +1622,13 @@ export interface TestnetDocument {
              */
             image?: string
             /**
-             * In a container or a pod: the folders besides `{home}` in which the client keeps data, so that faults of the disk and wipes reach them. On one machine the volumes of the image or of the Compose service count anyway. For a Compose service they may contain `{name}` and `{index}`, and `containers.dataPaths` names them for single nodes. At most 8 items.
+             * In a container or a pod: the folders besides `{home}` in which the client keeps data, so that faults of the disk and wipes reach them. On one machine the volumes of the image or of the Compose service count anyway. For a Compose service the paths may contain `{name}` and `{index}`, and `containers.dataPaths` names them for single nodes. At most 8 items.
              *
              * @maxItems 8
              */
             dataPaths?: string[]
             /**
-             * Further arguments, after those of the preset or of `exec.command`. They, `env` and `files` may contain the placeholders of `exec.command`. At most 64 items.
+             * Further arguments, after those of the preset or of `exec.command`. The arguments, `env` and `files` may contain the placeholders of `exec.command`. At most 64 items.
              *
              * @maxItems 64
              */
@@ -1679,7 +1679,7 @@ export interface TestnetDocument {
        */
       storage?: SpecDefaultsStorage
       /**
-       * On Kubernetes: the placement, labels and annotations of the pods (docs/guides/kubernetes/platform.md), and what their images need (docs/guides/kubernetes/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs.
+       * On Kubernetes: the placement, labels and annotations of the pods (docs/guides/kubernetes/platform.md), and what their images need (docs/guides/kubernetes/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart. Every other field replaces theirs.
        */
       pod?: SpecDefaultsPod
       /**
@@ -1687,7 +1687,7 @@ export interface TestnetDocument {
        */
       expose?: {
         /**
-         * Type of the Service. The latter two need an `ipBlock` in `from`, and the operator's chart must allow them in `limits.serviceTypes`. Default: `ClusterIP`.
+         * Type of the Service. `NodePort` and `LoadBalancer` need an `ipBlock` in `from`. The operator's chart must also allow them in `limits.serviceTypes`. Default: `ClusterIP`.
          */
         type?: 'ClusterIP' | 'NodePort' | 'LoadBalancer'
         /**
@@ -1724,7 +1724,7 @@ export interface TestnetDocument {
              */
             cidr: string
             /**
-             * Those among them that may not. At most 16 items.
+             * The addresses in `cidr` that may not connect. At most 16 items.
              *
              * @maxItems 16
              */
@@ -1839,7 +1839,7 @@ export interface TestnetDocument {
        */
       previous?: SpecReleasesPrevious
       /**
-       * The release that faults upgrade them to. Default: the groups' `client`.
+       * The release that faults upgrade the nodes to. Default: the groups' `client`.
        */
       next?: SpecReleasesPrevious
       /**
@@ -1897,11 +1897,11 @@ export interface TestnetDocument {
        */
       command?: string[]
       /**
-       * The node that it uses, such as `rpc-0`, or a list. TRELLIS_RPC_URL leads to the first node. The list may also name other services, and nodes or services of other Testnets in the file, such as `hub/validator-0` (docs/guides/several-chains.md). The service starts when they are ready. At most 127 characters.
+       * The node that the service uses, such as `rpc-0`, or a list. TRELLIS_RPC_URL leads to the first node. The list may also name other services, and nodes or services of other Testnets in the file, such as `hub/validator-0` (docs/guides/several-chains.md). The service starts when they are ready. At most 127 characters.
        */
       uses: string | string[]
       /**
-       * The container image in which it runs. It is required if the nodes are containers or pods. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+       * The container image in which the service runs. It is required if the nodes are containers or pods. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
        */
       image?: string
       /**
@@ -1917,13 +1917,13 @@ export interface TestnetDocument {
         [k: string]: string
       }
       /**
-       * Its TCP ports by name, outside of 17400 to 17999. It must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.
+       * The TCP ports of the service by name, outside of 17400 to 17999. The service must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.
        */
       ports?: {
         [k: string]: number
       }
       /**
-       * Commands that run in order before its first start, and again after a wipe. The fields of an `outputs.json` that they write become variables for others: `address` of the service `deploy` is TRELLIS_DEPLOY_ADDRESS. At most 16 items.
+       * Commands that run in order before the first start of the service, and again after a wipe. The fields of an `outputs.json` that they write become variables for others: `address` of the service `deploy` is TRELLIS_DEPLOY_ADDRESS. At most 16 items.
        *
        * @maxItems 16
        */
@@ -1974,11 +1974,11 @@ export interface TestnetDocument {
          */
         height?: string
         /**
-         * The hash of that block. At most 4096 characters.
+         * The hash of the newest block that the service has processed. At most 4096 characters.
          */
         hash?: string
         /**
-         * The number of jobs that it has not finished. At most 4096 characters.
+         * The number of jobs that the service has not finished. At most 4096 characters.
          */
         pending?: string
       }
@@ -2000,21 +2000,21 @@ export interface TestnetDocument {
        */
       startTimeout?: string
       /**
-       * How long it may take to end after its `stopSignal`. Default: `30s`. A duration, from `1s` to `4m`.
+       * How long the service may take to end after its `stopSignal`. Default: `30s`. A duration, from `1s` to `4m`.
        */
       stopTimeout?: string
       /**
-       * The signal that asks it to shut down. Default: `SIGTERM`.
+       * The signal that asks the service to shut down. Default: `SIGTERM`.
        */
       stopSignal?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT' | 'SIGHUP' | 'SIGUSR1' | 'SIGUSR2'
       /**
-       * The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. A client that has not answered yet may also exit with 1, unless it is a service or geth. At most 16 items.
+       * The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other code fails a run. So does every exit that was not requested. A client that has not answered yet may also exit with 1, unless it is a service or geth. At most 16 items.
        *
        * @maxItems 16
        */
       cleanExitCodes?: number[]
       /**
-       * The lines of its output that fail a run, as in `client.exec.alarms` (docs/guides/assertions.md).
+       * The lines of the output that fail a run, as in `client.exec.alarms` (docs/guides/assertions.md).
        */
       alarms?: {
         [k: string]: string | false | SpecGroupsClientExecAlarms
@@ -2036,7 +2036,7 @@ export interface TestnetDocument {
      */
     dependsOn?: string[]
     /**
-     * The ways on which money moves between the Testnets of this file. Each run sends transfers over them, and checks that every one arrived once or was refunded (docs/guides/several-chains.md). At most 8 items.
+     * The routes over which funds move between the Testnets of this file. Each run sends transfers over them, and checks that every one arrived once or was refunded (docs/guides/several-chains.md). At most 8 items.
      *
      * @maxItems 8
      */
@@ -2050,15 +2050,15 @@ export interface TestnetDocument {
        */
       from?: string
       /**
-       * The testnet on which they arrive. Default: this one. At most 63 characters.
+       * The testnet on which transfers arrive. Default: this one. At most 63 characters.
        */
       to?: string
       /**
-       * Time limit for a transfer while both chains are healthy. Default: 60 block intervals or `60s`, whichever is longer, plus the longest `duration` of a fault, or the time that the cut of a `reorg` has lasted. A duration, from `1s` to `2h`.
+       * Time limit for a transfer while both chains are healthy. Default: 60 block intervals or `60s`, whichever is longer. Trellis adds to this default the longest `duration` of a fault, or the time that the cut of a `reorg` has lasted. A duration, from `1s` to `2h`.
        */
       within?: string
       /**
-       * Sends ICS-20 transfers in both directions between two Cosmos SDK chains, some with short timeouts. With Compose, the last of `client.exec.accounts` sends them, which the relayer must not use. Not with `send` and the fields below.
+       * Sends ICS-20 transfers in both directions between two Cosmos SDK chains, some with short timeouts. With Compose, the last of `client.exec.accounts` sends them, so the relayer must not use that account. Not with `send` and the fields below.
        */
       ibc?: {
         /**
@@ -2071,7 +2071,7 @@ export interface TestnetDocument {
        */
       send?: {
         /**
-         * The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+         * The program and its arguments, without a shell. The program gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
          *
          * @minItems 1
          * @maxItems 64
@@ -2079,7 +2079,7 @@ export interface TestnetDocument {
         command: string[]
       }
       /**
-       * In a cluster, the image of the pod in which its commands run. Default: `spec.image`, or one that has only `{node}`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+       * In a cluster, the image of the pod in which the commands of the bridge run. Default: `spec.image`, or one that has only `{node}`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
        */
       image?: string
       /**
@@ -2099,12 +2099,12 @@ export interface TestnetDocument {
        */
       locked?: SpecBridgesSent
       /**
-       * Gives the amount that the bridge has issued for it on the chain `to`.
+       * Gives the amount that the bridge has issued for the locked funds on the chain `to`.
        */
       issued?: SpecBridgesSent
     }[]
     /**
-     * Files from your machine that are copied into the containers or pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports, so list only others (docs/guides/kubernetes/own-image.md). At most 128 items.
+     * Files from your machine that are copied into the containers or pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports. List only other files (docs/guides/kubernetes/own-image.md). At most 128 items.
      *
      * @maxItems 128
      */
@@ -2118,7 +2118,7 @@ export interface TestnetDocument {
        */
       text?: string
       /**
-       * Whether it can be run as a program. Default: `false`.
+       * Whether the file can be run as a program. Default: `false`.
        */
       executable?: boolean
     }[]
@@ -2147,12 +2147,12 @@ export interface TestnetDocument {
          */
         transactions?: number
         /**
-         * Maximum that the transactions and the funding of their accounts may cost together, as a whole number of the chain's smallest unit, in quotes. Each counts with the most that it can cost. On an EVM, up to half of it moves to accounts derived from the first key, and stays there for later runs. Required where nodes that already run have `exec.accounts`. Trellis cannot know the cost of an `exec.submit`. At most 40 characters.
+         * The most that the transactions and the funding of their accounts may cost together. Write a whole number of the chain's smallest unit, in quotes. Each transaction counts with the most that it can cost. On an EVM, up to half of the limit moves to accounts derived from the first key, and stays there for later runs. Required where nodes that already run have `exec.accounts`. Trellis cannot know the cost of an `exec.submit`. At most 40 characters.
          */
         fees?: string
       }
       /**
-       * What the fault `transactions` generates (docs/guides/transactions.md). Nodes that already run get such transactions only if this field is written, if only as `{}`.
+       * What the fault `transactions` generates (docs/guides/transactions.md). Nodes that already run get such transactions only if this field is written. `{}` is enough.
        */
       generator?: {
         /**
@@ -2190,15 +2190,15 @@ export interface TestnetDocument {
          */
         contracts?: {
           /**
-           * The name with which the types of its functions begin. For example `Vault`. At most 63 characters.
+           * The name of the contract. The types of its functions begin with it. For example `Vault`. At most 63 characters.
            */
           name: string
           /**
-           * A JSON file with its `abi` and `bytecode`, as Foundry and Hardhat write it, or with only an ABI. The path is relative to this file. Trellis puts the content in the place of this field when it reads the Testnet. For example `./out/Vault.sol/Vault.json`. At most 512 characters.
+           * A JSON file with the `abi` and `bytecode`, as Foundry and Hardhat write it, or with only an ABI. The path is relative to this file. Trellis puts the content in the place of this field when it reads the Testnet. For example `./out/Vault.sol/Vault.json`. At most 512 characters.
            */
           file?: string
           /**
-           * Its ABI. Default: that in `file`. At most 1024 items.
+           * The ABI of the contract. Default: that in `file`. At most 1024 items.
            *
            * @maxItems 1024
            */
@@ -2206,11 +2206,11 @@ export interface TestnetDocument {
             [k: string]: unknown
           }[]
           /**
-           * The code that creates it, from which it is deployed unless it has an `address`. Default: that in `file`. At most 393216 characters.
+           * The creation code. Trellis deploys it unless the contract has an `address`. Default: that in `file`. At most 393216 characters.
            */
           bytecode?: string
           /**
-           * Where the chain has it already. At most 42 characters.
+           * The address of a contract that is already deployed. At most 42 characters.
            */
           address?: string
         }[]
@@ -2221,7 +2221,7 @@ export interface TestnetDocument {
      */
     chaos?: {
       /**
-       * With `true` network faults act on real packets in the kernel, and clients of other projects connect to each other directly, also over UDP. With `false` they connect through TCP relays, and on one machine they can also reach the internet. Default: the kernel is used on Linux with user namespaces, and in a cluster with net agents (docs/guides/kubernetes/real-packets.md). A cluster without agents refuses `true`.
+       * With `true` network faults act on real packets in the kernel, and clients of other projects connect to each other directly, also over UDP. With `false` they connect through TCP relays, and on one machine they can also reach the internet. Default: the kernel is used on Linux with user namespaces, and in a cluster with net agents (docs/guides/kubernetes/real-packets.md). A cluster without net agents refuses `true`.
        */
       kernel?: boolean
       /**
@@ -2229,7 +2229,7 @@ export interface TestnetDocument {
        */
       watchWrites?: boolean
       /**
-       * With `true` Trellis notes which of each client's own code runs, from its first start on, and the verdict of each run reports that. It needs no other build of the client. Default: true when `chaos run --coverage` or a search starts the testnet (docs/guides/coverage.md).
+       * With `true` Trellis notes which parts of each client's own code run, from its first start on. The verdict of each run reports them. It needs no other build of the client. Default: true when `chaos run --coverage` or a search starts the testnet (docs/guides/coverage.md).
        */
       coverage?: boolean
       /**
@@ -2279,7 +2279,7 @@ export interface TestnetDocument {
           [k: string]: unknown
         }
         /**
-         * As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items.
+         * As in a pod. A constraint without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items.
          *
          * @maxItems 8
          */
@@ -2293,7 +2293,7 @@ export interface TestnetDocument {
       }
     }
     /**
-     * Changes to this testnet that `trellis explore` tries at random; other commands ignore them (docs/guides/search.md). A list under the path of a field gives its values, such as `chain.blockInterval: [500ms, 2s]`. `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. An entry with another name lists its alternatives in `oneOf`. An entry replaces the variation of the same name in the preset, and `false` turns that off. Default: those of the preset.
+     * Changes to this testnet that `trellis explore` tries at random. Other commands ignore them (docs/guides/search.md). A list under the path of a field gives its values, such as `chain.blockInterval: [500ms, 2s]`. `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. An entry with another name lists its alternatives in `oneOf`. An entry replaces the variation of the same name in the preset, and `false` turns that off. Default: those of the preset.
      */
     variations?: {
       [k: string]:
@@ -2313,7 +2313,7 @@ export interface TestnetDocument {
              */
             share?: string
             /**
-             * Which nodes get the chosen alternative. With `some` only a random part does, for example to mix two versions; Trellis may split a group for that. With `late` only the groups that have `joins` do. Default: `all`.
+             * Which nodes get the chosen alternative. With `some` only a random part does, for example to mix two versions. Trellis may split a group for that. With `late` only the groups that have `joins` do. Default: `all`.
              */
             nodes?: 'all' | 'some' | 'late'
             /**
@@ -2494,7 +2494,7 @@ interface SpecDefaultsPodEnvValueFromSecretKeyRef {
    */
   name: string
   /**
-   * With `true` the pod also starts without it.
+   * With `true` the pod starts even if this is missing.
    */
   optional?: boolean
   /**
@@ -2509,7 +2509,7 @@ interface SpecDefaultsPodEnvValueFromConfigMapKeyRef {
    */
   name: string
   /**
-   * With `true` the pod also starts without it.
+   * With `true` the pod starts even if this is missing.
    */
   optional?: boolean
   /**
@@ -2535,7 +2535,7 @@ interface SpecDefaultsPodEnv {
    */
   name: string
   /**
-   * Its value. Not with `valueFrom`. At most 4096 characters.
+   * The value of the variable. Not with `valueFrom`. At most 4096 characters.
    */
   value?: string
   /**
@@ -2550,7 +2550,7 @@ interface SpecDefaultsPodEnvFromSecretRef {
    */
   name: string
   /**
-   * With `true` the pod also starts without it.
+   * With `true` the pod starts even if this is missing.
    */
   optional?: boolean
 }
@@ -2561,7 +2561,7 @@ interface SpecDefaultsPodEnvFromConfigMapRef {
    */
   name: string
   /**
-   * With `true` the pod also starts without it.
+   * With `true` the pod starts even if this is missing.
    */
   optional?: boolean
 }
@@ -2583,7 +2583,7 @@ interface SpecDefaultsPodEnvFrom {
 
 interface SpecDefaultsPodVolumes {
   /**
-   * The name by which `volumeMounts` refers to it. A name, such as `certificates`. At most 50 characters.
+   * The name by which `volumeMounts` refers to the volume. A name, such as `certificates`. At most 50 characters.
    */
   name: string
   /**
@@ -2624,7 +2624,7 @@ interface SpecDefaultsPodVolumeMounts {
    */
   name: string
   /**
-   * Where it appears. It must lie outside of the node's folder. At most 512 characters.
+   * Where the volume is mounted. It must lie outside of the node's folder. At most 512 characters.
    */
   mountPath: string
   /**
@@ -2632,7 +2632,7 @@ interface SpecDefaultsPodVolumeMounts {
    */
   subPath?: string
   /**
-   * Default: `false`.
+   * Whether the mount is read-only. Default: `false`.
    */
   readOnly?: boolean
 }
@@ -2648,7 +2648,7 @@ interface SpecDefaultsPodEgress {
     [k: string]: unknown
   }[]
   /**
-   * As in a NetworkPolicy. Default: all. From 1 to 16 items.
+   * The allowed ports, as in a NetworkPolicy. Default: all. From 1 to 16 items.
    *
    * @minItems 1
    * @maxItems 16
@@ -2690,7 +2690,7 @@ interface SpecDefaultsPod {
     [k: string]: unknown
   }
   /**
-   * As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items.
+   * As in a pod. A constraint without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items.
    *
    * @maxItems 8
    */
@@ -2706,7 +2706,7 @@ interface SpecDefaultsPod {
    */
   serviceAccountName?: string
   /**
-   * The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the default is the image's user, and processes have yours.
+   * The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532. `{}` leaves them to the platform or the image. On one machine, containers default to the image's user, and processes run as you.
    */
   securityContext?: SpecDefaultsPodSecurityContext
   /**
@@ -2802,19 +2802,19 @@ interface SpecGroupsNetwork {
 
 interface SpecReleasesPrevious {
   /**
-   * Its program, in place of `client.command`: a name in PATH, or a path relative to this file. At most 4096 characters.
+   * The program of the release, in place of `client.command`: a name in PATH, or a path relative to this file. At most 4096 characters.
    */
   command?: string
   /**
-   * Its version, in place of `client.version`, for the presets that have one. Not with `command`. At most 64 characters.
+   * The version of the release, in place of `client.version`, for the presets that have one. Not with `command`. At most 64 characters.
    */
   version?: string
   /**
-   * Its container image, in place of `client.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+   * The container image of the release, in place of `client.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
    */
   image?: string
   /**
-   * Its further arguments, which follow `client.args`. At most 32 items.
+   * Further arguments of the release, which follow `client.args`. At most 32 items.
    *
    * @maxItems 32
    */
@@ -3038,11 +3038,11 @@ export interface ExperimentDocument {
          */
         hold?: 'before' | 'after'
         /**
-         * For the events `disk` and `log`: which of the matching calls or lines counts, from the time at which the fault begins to wait. Default: `1`. From 1 to 1000000.
+         * For the events `disk` and `log`: the number of the matching call or line at which the node is held. They are counted from the time at which the fault begins to wait. Default: `1`. From 1 to 1000000.
          */
         occurrence?: number
         /**
-         * For the events `disk` and `function`. `start`: after a restart, until the node gets its peers back. `catch-up`: from then until a new block. `run`: afterwards. `stop`: in a shutdown, which Trellis begins for this. Default: at any time.
+         * For the events `disk` and `function`: the phase in which the node is held. `start`: after a restart, until the node gets its peers back. `catch-up`: from then until a new block. `run`: afterwards. `stop`: in a shutdown, which Trellis begins for this. Default: at any time.
          */
         during?: 'start' | 'catch-up' | 'run' | 'stop'
         /**
@@ -3050,7 +3050,7 @@ export interface ExperimentDocument {
          */
         line?: string
         /**
-         * For the event `function`: a function of the client. The end of its name is enough if no other function has that, as in `BlockStore.SaveBlock` or `store::commit`. For example `BlockStore.SaveBlock`. At most 1024 characters.
+         * For the event `function`: a function of the client. The end of its name is enough if no other function ends like that, as in `BlockStore.SaveBlock` or `store::commit`. For example `BlockStore.SaveBlock`. At most 1024 characters.
          */
         name?: string
         /**
@@ -3504,14 +3504,14 @@ export interface ExperimentDocument {
        */
       run?: {
         /**
-         * The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+         * The program and its arguments, without a shell. The program gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
          *
          * @minItems 1
          * @maxItems 64
          */
         command: string[]
         /**
-         * On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+         * The container image in which the command runs. It is required on Kubernetes. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
          */
         image?: string
         /**
@@ -3691,14 +3691,14 @@ export interface ExperimentDocument {
        */
       name: string
       /**
-       * The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+       * The program and its arguments, without a shell. The program gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
        *
        * @minItems 1
        * @maxItems 64
        */
       command?: string[]
       /**
-       * On Kubernetes, where a `command` requires it: the container image in which it runs. With `every` it must have `sh`, `sleep` and `tail`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+       * The container image in which the `command` runs. On Kubernetes, a `command` requires it. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
        */
       image?: string
       /**
@@ -3749,15 +3749,15 @@ export interface ExperimentDocument {
         expect?: string
       }
       /**
-       * The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. While a fault keeps it down, and until it is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node. At most 253 characters.
+       * The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. On one machine it may be a service. From a fault that takes it down until it is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node. At most 253 characters.
        */
       node?: string
       /**
-       * Repeats the check from the steady state on, also during the faults, with this time between two tries. Default: it runs once, at the end. A duration, from `100ms` to `1h`.
+       * The time between two tries. The check then repeats from the steady state on, also during the faults. Default: it runs once, at the end. A duration, from `100ms` to `1h`.
        */
       every?: string
       /**
-       * With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without it, the run is inconclusive. Default: `10s` with `every`, otherwise `60s`. A duration, from `100ms` to `1h`.
+       * The time limit of a try. With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without it, the run is inconclusive. Default: `10s` with `every`, otherwise `60s`. A duration, from `100ms` to `1h`.
        */
       timeout?: string
     }[]
@@ -3766,18 +3766,18 @@ export interface ExperimentDocument {
      */
     workload?: {
       /**
-       * The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+       * The program and its arguments, without a shell. The program gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
        *
        * @minItems 1
        * @maxItems 64
        */
       command: string[]
       /**
-       * On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
+       * The container image in which the command runs. It is required on Kubernetes. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
        */
       image?: string
       /**
-       * How long the run waits for its first operation, and for its first one after the faults. Default: `60s`. A duration, from `100ms` to `1h`.
+       * How long the run waits for the first operation of the program, and for its first one after the faults. Default: `60s`. A duration, from `100ms` to `1h`.
        */
       timeout?: string
     }

@@ -216,12 +216,12 @@ spec:
                               - before
                               - after
                           occurrence:
-                            description: "For the events `disk` and `log`: which of the matching calls or lines counts, from the time at which the fault begins to wait. Default: `1`. From 1 to 1000000."
+                            description: "For the events `disk` and `log`: the number of the matching call or line at which the node is held. They are counted from the time at which the fault begins to wait. Default: `1`. From 1 to 1000000."
                             type: integer
                             minimum: 1
                             maximum: 1000000
                           during:
-                            description: "For the events `disk` and `function`. `start`: after a restart, until the node gets its peers back. `catch-up`: from then until a new block. `run`: afterwards. `stop`: in a shutdown, which Trellis begins for this. Default: at any time."
+                            description: "For the events `disk` and `function`: the phase in which the node is held. `start`: after a restart, until the node gets its peers back. `catch-up`: from then until a new block. `run`: afterwards. `stop`: in a shutdown, which Trellis begins for this. Default: at any time."
                             type: string
                             enum:
                               - start
@@ -234,7 +234,7 @@ spec:
                             minLength: 1
                             maxLength: 256
                           name:
-                            description: "For the event `function`: a function of the client. The end of its name is enough if no other function has that, as in `BlockStore.SaveBlock` or `store::commit`. For example `BlockStore.SaveBlock`."
+                            description: "For the event `function`: a function of the client. The end of its name is enough if no other function ends like that, as in `BlockStore.SaveBlock` or `store::commit`. For example `BlockStore.SaveBlock`."
                             type: string
                             minLength: 1
                             maxLength: 1024
@@ -1029,9 +1029,9 @@ spec:
                             items:
                               type: string
                               maxLength: 16384
-                            description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+                            description: The program and its arguments, without a shell. The program gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
                           image:
-                            description: "On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
+                            description: The container image in which the command runs. It is required on Kubernetes. The name of an image, such as `registry.example.com/trellis-node:0.1.0`.
                             type: string
                             minLength: 1
                             maxLength: 512
@@ -1381,7 +1381,7 @@ spec:
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                         description: Name of the check, unique among the checks. For example `halves`.
                       command:
-                        description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+                        description: The program and its arguments, without a shell. The program gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
                         minItems: 1
                         maxItems: 64
                         type: array
@@ -1389,7 +1389,7 @@ spec:
                           type: string
                           maxLength: 16384
                       image:
-                        description: "On Kubernetes, where a `command` requires it: the container image in which it runs. With `every` it must have `sh`, `sleep` and `tail`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
+                        description: The container image in which the `command` runs. On Kubernetes, a `command` requires it. The name of an image, such as `registry.example.com/trellis-node:0.1.0`.
                         type: string
                         minLength: 1
                         maxLength: 512
@@ -1447,12 +1447,12 @@ spec:
                             minLength: 1
                             maxLength: 4096
                       node:
-                        description: "The node, or on one machine the service, that gets the `request`, or to which `TRELLIS_RPC_URL` leads. While a fault keeps it down, and until it is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node."
+                        description: "The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. On one machine it may be a service. From a fault that takes it down until it is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node."
                         type: string
                         minLength: 1
                         maxLength: 253
                       every:
-                        description: "Repeats the check from the steady state on, also during the faults, with this time between two tries. Default: it runs once, at the end. A duration, from `100ms` to `1h`."
+                        description: "The time between two tries. The check then repeats from the steady state on, also during the faults. Default: it runs once, at the end. A duration, from `100ms` to `1h`."
                         type: string
                         maxLength: 32
                         pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -1462,7 +1462,7 @@ spec:
                           - rule: duration(self) <= duration('1h')
                             message: must be at most 1h
                       timeout:
-                        description: "With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without it, the run is inconclusive. Default: `10s` with `every`, otherwise `60s`. A duration, from `100ms` to `1h`."
+                        description: "The time limit of a try. With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without it, the run is inconclusive. Default: `10s` with `every`, otherwise `60s`. A duration, from `100ms` to `1h`."
                         type: string
                         maxLength: 32
                         pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -1493,15 +1493,15 @@ spec:
                       items:
                         type: string
                         maxLength: 16384
-                      description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+                      description: The program and its arguments, without a shell. The program gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
                     image:
-                      description: "On Kubernetes, where it is required: the container image in which it runs. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
+                      description: The container image in which the command runs. It is required on Kubernetes. The name of an image, such as `registry.example.com/trellis-node:0.1.0`.
                       type: string
                       minLength: 1
                       maxLength: 512
                       pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
                     timeout:
-                      description: "How long the run waits for its first operation, and for its first one after the faults. Default: `60s`. A duration, from `100ms` to `1h`."
+                      description: "How long the run waits for the first operation of the program, and for its first one after the faults. Default: `60s`. A duration, from `100ms` to `1h`."
                       type: string
                       maxLength: 32
                       pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -1851,7 +1851,7 @@ spec:
                       required:
                         - uid
                     others:
-                      description: The same for the other Testnets of the run, which are linked with it by `uses`, `dependsOn` or `bridges`. At most 8 items.
+                      description: The other Testnets of the run, in the form of `testnet`. They are linked with it by `uses`, `dependsOn` or `bridges`. At most 8 items.
                       maxItems: 8
                       type: array
                       items:
@@ -1868,7 +1868,7 @@ spec:
                           name:
                             type: string
                             maxLength: 63
-                            description: Its name.
+                            description: Name of the Testnet.
                         required:
                           - uid
                           - name
@@ -1883,7 +1883,7 @@ spec:
                     - seed
                     - endsBy
                 faults:
-                  description: Progress of each fault. After the run, only those remain that did not begin and end on all their targets. At most 129 items.
+                  description: Progress of each fault. After the run, the list keeps only the faults that did not begin and end on all their targets. At most 129 items.
                   maxItems: 129
                   type: array
                   items:
@@ -1952,7 +1952,7 @@ spec:
                 traffic:
                   x-kubernetes-preserve-unknown-fields: true
                   maxLength: 8192
-                  description: "The workload over the run, for dashboards: the length of an interval, and then a word for each one. A word has 1 during a fault, the numbers of sent, failed and included transactions, and the milliseconds to inclusion and to finality as `MEDIAN/P99`. A `+` marks a lower bound."
+                  description: The workload over the run, for dashboards. The text has the length of an interval, and then a word for each interval. A word begins with 1 during a fault. Then come the numbers of sent, failed and included transactions, and the milliseconds to inclusion and to finality as `MEDIAN/P99`. A `+` marks a lower bound.
                 routes:
                   description: The transfers in each direction of each bridge. At most 128 items.
                   maxItems: 128
@@ -1983,17 +1983,17 @@ spec:
                         type: integer
                         minimum: 0
                         maximum: 9007199254740991
-                        description: Those that were credited. At least 0.
+                        description: Transfers that were credited. At least 0.
                       refunded:
                         type: integer
                         minimum: 0
                         maximum: 9007199254740991
-                        description: Those that were refunded. At least 0.
+                        description: Transfers that were refunded. At least 0.
                       pending:
                         type: integer
                         minimum: 0
                         maximum: 9007199254740991
-                        description: Those that await a payment or its acknowledgement. At least 0.
+                        description: Transfers that await a payment or its acknowledgement. At least 0.
                       isStale:
                         type: boolean
                         description: Whether the last reading failed.

@@ -20,6 +20,8 @@ spec:
     - name: new-spec
       expression: oldObject == null || object.spec != oldObject.spec
   validations:
+    - expression: dyn(object.spec).groups.filter(group, has(group.client)).map(group, group.client).all(client, type(client) == map || type(client) == string)
+      messageExpression: "'spec.groups[].client must be the name of a preset or an object: write for example `client: cometbft`'"
     - expression: "size(dyn(object.spec).groups.filter(group, has(group.client)).map(group, group.client).map(client, type(client) == map ? client.?preset.orValue('') : client).filter(name, name in ['bitcoind', 'etcd', 'monero'])) == 0"
       messageExpression: "'the preset ' + string(dyn(object.spec).groups.filter(group, has(group.client)).map(group, group.client).map(client, type(client) == map ? client.?preset.orValue('') : client).filter(name, name in ['bitcoind', 'etcd', 'monero'])[0]) + ' must be resolved first: use `trellis up FILE`, or give kubectl, Helm or Argo CD what `trellis plan FILE --resolved` prints'"
     - expression: size(dyn(object.spec).groups.filter(group, has(group.client)).map(group, group.client).filter(client, type(client) == map && has(client.from)).map(client, client.from)) == 0

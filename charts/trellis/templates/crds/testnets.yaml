@@ -141,7 +141,7 @@ spec:
                       enum:
                         - geth
                     consensus:
-                      description: "Structure of Trellis' own chain. `chain`: one block of each height counts. `dag`: a block also merges blocks that were produced in parallel; needs the stack kademlia. Default: `dag` with that stack, otherwise `chain`."
+                      description: "Structure of Trellis' own chain. `chain`: one block of each height counts. `dag`: a block also merges blocks that were produced in parallel. It needs the stack kademlia. Default: `dag` with that stack, otherwise `chain`."
                       type: string
                       enum:
                         - chain
@@ -171,7 +171,7 @@ spec:
                           maximum: 1024
                         quorum:
                           default: 2/3
-                          description: "Share of the validators' weight whose votes justify a checkpoint. `2/3` is safe while less than a third of the weight is faulty. With `1/2` or less, the sides of a partition can finalize conflicting blocks; use that for experiments with `expect: apart`. With `protocol: exec` the field changes nothing in your chain, and tells the verdict which quorum it has. There `1/2` means more than half, as in Raft. Default: `2/3`. A fraction, at most `1/1`."
+                          description: "Share of the validators' weight whose votes justify a checkpoint. `2/3` is safe while less than a third of the weight is faulty. With `1/2` or less, the sides of a partition can finalize conflicting blocks. Use that for experiments with `expect: apart`. With `protocol: exec` the field changes nothing in your chain, and tells the verdict which quorum it has. There `1/2` means more than half, as in Raft. Default: `2/3`. A fraction, at most `1/1`."
                           type: string
                           maxLength: 32
                           pattern: ^[1-9]\d{0,5}\/[1-9]\d{0,5}$
@@ -262,7 +262,7 @@ spec:
                             - duties
                             - leader
                             - unknown
-                          description: "Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: the same, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `leader`: one validator produces all blocks until another one replaces it, as in Raft. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin and with `exec.produce`, `duties` with `api: beacon`, `unknown` for exec."
+                          description: "Who produces the next block. `lottery`: any validator, by chance and weight. `turns`: validators in a rotation by weight, and the next one steps in for a missing one. `slots`: like `turns`, but the slot of a missing one stays empty. `duties`: slots whose proposers are drawn by weight, in epochs of `finality.checkpointInterval` slots. `leader`: one validator produces all blocks until another one replaces it, as in Raft. `unknown`: nothing is promised. Default: `turns` for cometbft and cosmos, `lottery` for bitcoin and with `exec.produce`, `duties` with `api: beacon`, `unknown` for exec."
                         emptyBlocks:
                           type: boolean
                           description: "With `false` the chain produces blocks only for transactions, so an experiment sends some during the whole run. Default: `true`."
@@ -275,7 +275,7 @@ spec:
                             - none
                           description: "How blocks become final. `checkpoints`: later, with the votes of the quorum. `instant`: immediately, with the votes of more than the quorum. That is two thirds of the weight, unless `chain.finality.quorum` says otherwise. `reported`: by rules that only the clients know; a run cannot pass unless they name a final block. `none`: never. Default: `instant` for cometbft and cosmos, `none` for bitcoin, `checkpoints` with `api: beacon`, `reported` for exec."
                         finalityDistance:
-                          description: "Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. For `finality: checkpoints` or `reported` only. With `reported`, write it if the first final block takes more than half of `steadyState.within`. Default: three epochs with `blocks: duties`, otherwise measured before the faults. From 0 to 100000."
+                          description: "Largest usual distance between the head and the newest final block, in blocks, or with `blocks: duties` in slots. It applies only to `finality: checkpoints` and `reported`. With `reported`, write it if the first final block takes more than half of `steadyState.within`. Default: three epochs with `blocks: duties`, otherwise measured before the faults. From 0 to 100000."
                           type: integer
                           minimum: 0
                           maximum: 100000
@@ -305,7 +305,7 @@ spec:
                             - unknown
                           description: "Which blocks the chain must still have after nodes were killed and restarted. `blocks`: each node keeps its final blocks, and every other block that the nodes had agreed on remains on at least one node. A power loss may take those that are not final, or on a chain without finality the five newest. `finalized`: only the final blocks. `nothing`: a node may restart without any blocks, even after a clean shutdown. `unknown`: a run that stops a node cannot pass. Default: `unknown` with `api: ethereum`, `bitcoin` and `beacon`, otherwise `blocks`."
                         blockTimes:
-                          description: "What the timestamp of a block means. `production`: the moment at which it was produced. `other`: anything else, such as the time of a template or of an earlier vote; Trellis then uses the time at which it first saw the block. Default: `other` with `api: ethereum`, and with `api: bitcoin` unless `produce` marks the blocks; otherwise `production`."
+                          description: "What the timestamp of a block means. `production`: the moment at which it was produced. `other`: anything else, such as the time of a template or of an earlier vote. Trellis then uses the time at which it first saw the block. Default: `other` with `api: ethereum`, and with `api: bitcoin` unless `produce` marks the blocks; otherwise `production`."
                           type: string
                           enum:
                             - production
@@ -317,7 +317,7 @@ spec:
                           description: "Set `true` if the chain may include the same transaction in two blocks, and rejects the second copy only when it executes it. With `false` a second inclusion fails a run. Default: `true` for cometbft, otherwise `false`."
                           type: boolean
                         losesTransactionsOn:
-                          description: "What may cost a transaction that a node has accepted. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full; for a node that is no validator, any node did. `reorg`: that node reverted blocks. `expiry`: transactions are valid only for a few blocks or seconds, and a fault on any node may have delayed this one. Trellis must have seen this while the transaction waited, and before it was overdue. None excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, also `reorg` with `api: bitcoin`, otherwise `[restart]`. At most 4 items."
+                          description: "The events after which a transaction that a node has accepted may be lost. `restart`: a fault ended the process of that node. `full-mempool`: that node refused another one because its mempool was full. If that node is no validator, a refusal by any node counts. `reorg`: that node reverted blocks. `expiry`: transactions are valid only for a few blocks or seconds, and a fault on any node may have delayed this one. Trellis must have seen the event while the transaction waited, and before it was overdue. No event excuses the loss of a final transaction. Default: `[restart, full-mempool]` for trellis, cometbft and cosmos and with `api: ethereum`, also `reorg` with `api: bitcoin`, otherwise `[restart]`. At most 4 items."
                           maxItems: 4
                           type: array
                           items:
@@ -328,7 +328,7 @@ spec:
                               - reorg
                               - expiry
                         offersTransactionsOnce:
-                          description: "Set `true` if a node announces a transaction only once, and not to peers that connect later. A transaction that waited during a fault, or before the nodes had recovered, then need not be included, unless the node that accepted it is a validator and has kept running. Default: `true` for bitcoin, otherwise `false`."
+                          description: "Set `true` if a node announces a transaction only once, and not to peers that connect later. A transaction that waited during a fault, or before the nodes had recovered, then need not be included. It must still be included if the node that accepted it is a validator and has kept running. Default: `true` for bitcoin, otherwise `false`."
                           type: boolean
                         blockWithin:
                           description: "Longest time that connected, healthy validators with the quorum may need for the next block, during faults and after them. With `blocks: turns`, or with instant finality and no leader, the limit is multiplied by the number of missing validators. If validators take turns and one is missing, all delays within one rotation count together. Unless `blocks` is `turns` or `leader`, the limit is at least 18 mean block intervals. Default: `15s`, or 10 block intervals if that is longer. A duration, from `100ms` to `168h`."
@@ -369,7 +369,7 @@ spec:
                           description: "Set `true` if a read at any node sees every write that was acknowledged as executed before the read began. Default: `false`."
                           type: boolean
                         receiptsShowFees:
-                          description: "Set `false` if a sender pays another fee than its receipt shows, or if the chain takes a tax. A transfer may then cost more than its signed limit, and deliver less than its amount. An account's balance after each of its payments is then learned from reads, which must still agree with each other and with what it receives. Default: `true`."
+                          description: "Set `false` if a sender pays another fee than its receipt shows, or if the chain takes a tax. A transfer may then cost more than its signed limit, and deliver less than its amount. An account's balance after each of its payments is then learned from reads. These must still agree with each other and with what it receives. Default: `true`."
                           type: boolean
                         indexWithin:
                           description: "Longest time that a running node may need, once it has a block, until it finds the transactions of that block by their ids and serves their events. Default: `respondsWithin`. A duration, from `100ms` to `168h`."
@@ -392,7 +392,7 @@ spec:
                           minLength: 1
                           maxLength: 200
                         knownBugs:
-                          description: "Public bugs of the client. A failure with a listed symptom, on a node that ran a listed release, is reported as known: its check gets no tick, but the run can pass. Every other failure still counts. A list replaces that of the preset, so with `[]` these bugs fail a run. Default: for cometbft and cosmos, `index-lost-at-crash` and `index-lost-at-shutdown` of the releases that report 0.38 or 0.39; for btcd, `confirmed-in-mempool` of 0.26; otherwise none. At most 32 items."
+                          description: "Public bugs of the client. A failure with a listed symptom, on a node that ran a listed release, is reported as known. Its check gets no tick, but the run can pass. Every other failure still counts. A list replaces that of the preset, so with `[]` these bugs fail a run. Default: for cometbft and cosmos, `index-lost-at-crash` and `index-lost-at-shutdown` of the releases that report 0.38 or 0.39; for btcd, `confirmed-in-mempool` of 0.26; otherwise none. At most 32 items."
                           maxItems: 32
                           type: array
                           items:
@@ -420,7 +420,7 @@ spec:
                                   - wrong-read
                                   - wrong-events
                                   - lasting-error
-                                description: "The kind of failure. Another bug with the same symptom also counts as known. `lost-transaction`: an accepted transaction is in no block and no mempool. `stuck-transaction`: one stays in a mempool. `executed-twice`: one succeeds twice. `executed-after-refusal`: one succeeds although it was refused. `double-spend`: two conflicting ones succeed. `wrong-receipt`: a receipt contradicts its transaction. `wrong-commitment`: the content of a block does not fit a hash or a sum in its header. `changed-result`: two readings of a block have different results. `changed-answer`: two whole answers about a block differ. `index-lost-at-crash`: a node finds no transaction of a block that it got just before it crashed, was killed or lost power. `index-lost-at-shutdown`: the same for a block that it got during a clean shutdown, or just before it. `confirmed-in-mempool`: it says that a transaction of its blocks is still in its mempool. `not-indexed`: it does not find any other transaction of its blocks. `found-above-head-after-crash`: it finds one in a block that it lost in a crash, and that is still above its head. `wrong-lookup`: it names any other wrong block or result for one. `stale-read`: a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node. `wrong-read`: a read equals no such state. `wrong-events`: the events of a range differ from those of its blocks. `lasting-error`: a healthy node keeps failing a request that it promises to serve."
+                                description: "The kind of failure. Another bug with the same symptom also counts as known. `lost-transaction`: an accepted transaction is in no block and no mempool. `stuck-transaction`: a transaction stays in a mempool. `executed-twice`: a transaction succeeds twice. `executed-after-refusal`: a transaction succeeds although it was refused. `double-spend`: two conflicting transactions succeed. `wrong-receipt`: a receipt contradicts its transaction. `wrong-commitment`: the content of a block does not fit a hash or a sum in its header. `changed-result`: two readings of a block have different results. `changed-answer`: two whole answers about a block differ. `index-lost-at-crash`: a node finds no transaction of a block that it got just before it crashed, was killed or lost power. `index-lost-at-shutdown`: the same for a block that it got during a clean shutdown, or just before it. `confirmed-in-mempool`: a node says that a transaction of its blocks is still in its mempool. `not-indexed`: a node does not find any other transaction of its blocks. `found-above-head-after-crash`: a node finds a transaction in a block that it lost in a crash, and that is still above its head. `wrong-lookup`: a node names any other wrong block or result for a transaction. `stale-read`: a read misses an acknowledged write despite `freshReads`, but equals a recent state of its node. `wrong-read`: a read equals no such state. `wrong-events`: the events of a range differ from those of its blocks. `lasting-error`: a healthy node keeps failing a request that it promises to serve."
                               versions:
                                 minItems: 1
                                 maxItems: 32
@@ -455,7 +455,7 @@ spec:
                           items:
                             type: string
                             maxLength: 80
-                            pattern: ^(fork|state|signing|results|answers|reads|durability|history|transactions|lookups|crash|alarms|halt|responsive|healed|finalizing|validators|pace|attack|limits|conditions|effect|(service|check)-.+)$
+                            pattern: ^(fork|state|signing|results|answers|reads|durability|history|transactions|lookups|crash|alarms|halt|responsive|healed|finalizing|validators|pace|attack|limits|conditions|effect|(service|check|bridge)-.+)$
                       description: What the chain guarantees, and therefore what a verdict demands of it (docs/how-it-works/verdicts.md). Trellis' own chain takes only `blockWithin`, `respondsWithin` and `acceptGaps`.
                     calendar:
                       type: object
@@ -484,7 +484,7 @@ spec:
                             pattern: ^(\d+(\.\d+)?(ms|s|m|h|d))+$
                             x-kubernetes-int-or-string: true
                           wait:
-                            description: "With `false` a run does not wait for the next boundary after its last fault. Faults can still aim at it, and the verdict names it. Default: `true`, except in the entries that a preset has by default."
+                            description: "With `false` a run does not wait for the next boundary after its last fault. Faults can still aim at that boundary, and the verdict names it. Default: `true`, except in the entries that a preset has by default."
                             type: boolean
                       description: "The periods and forks of the chain, each under a name of your choice, such as `epoch: { every: 50 }`. A run goes on beyond their next boundaries, and faults can aim at them. A preset adds its own entries, and configures its client with those that you write under their names (docs/guides/calendar.md)."
                       maxProperties: 32
@@ -534,7 +534,7 @@ spec:
                       properties:
                         shape:
                           default: discovered
-                          description: "`discovered`: nodes find each other through a group of role `bootstrap`; clients of other projects without such a group get `full`. The other shapes give each node fixed peers. `full`: all others. `ring`: its two neighbours. `star`: the first node. `random`: at least `degree` others. `full` and `star` allow 65 nodes. Default: `discovered`."
+                          description: "`discovered`: nodes find each other through a group of role `bootstrap`. Clients of other projects without such a group get `full`. The other shapes give each node fixed peers. `full`: all others. `ring`: its two neighbours. `star`: the first node. `random`: at least `degree` others. `full` and `star` allow 65 nodes. Default: `discovered`."
                           type: string
                           enum:
                             - discovered
@@ -775,7 +775,7 @@ spec:
                           description: "A node limits the entries of its address book for each host, for each peer that reported them and for each range of IP addresses, so that an attacker cannot fill it. Default: `true`."
                           type: boolean
                         testBeforeEvict:
-                          description: "Before a node drops a once working address from its full address book, it dials it, and keeps it if it answers. Default: `true`."
+                          description: "Before a node drops an address that once worked from its full address book, it dials the address, and keeps it if a peer answers. Default: `true`."
                           type: boolean
                         anchors:
                           description: "After a restart a node first dials the outbound peers that last delivered blocks. Default: `true`."
@@ -1010,7 +1010,7 @@ spec:
                             - Delete
                       description: "On Kubernetes: a persistent volume for each node. Default: none, so a node's data is deleted with its pod."
                     pod:
-                      description: "On Kubernetes: the placement, labels and annotations of the pods (docs/guides/kubernetes/platform.md), and what their images need (docs/guides/kubernetes/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs."
+                      description: "On Kubernetes: the placement, labels and annotations of the pods (docs/guides/kubernetes/platform.md), and what their images need (docs/guides/kubernetes/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart. Every other field replaces theirs."
                       type: object
                       properties:
                         labels:
@@ -1069,7 +1069,7 @@ spec:
                           description: As `affinity` in the spec of a pod.
                           x-kubernetes-preserve-unknown-fields: true
                         topologySpreadConstraints:
-                          description: "As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items."
+                          description: "As in a pod. A constraint without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items."
                           maxItems: 8
                           type: array
                           items:
@@ -1088,7 +1088,7 @@ spec:
                           maxLength: 253
                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                         securityContext:
-                          description: The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532; `{}` leaves them to the platform or the image. On one machine the default is the image's user, and processes have yours.
+                          description: The user of the pods. It replaces the default, in which `runAsUser`, `runAsGroup` and `fsGroup` are 65532. `{}` leaves them to the platform or the image. On one machine, containers default to the image's user, and processes run as you.
                           type: object
                           properties:
                             runAsUser:
@@ -1147,7 +1147,7 @@ spec:
                                 maxLength: 256
                                 description: Name of the variable.
                               value:
-                                description: Its value. Not with `valueFrom`.
+                                description: The value of the variable. Not with `valueFrom`.
                                 type: string
                                 maxLength: 4096
                               valueFrom:
@@ -1165,7 +1165,7 @@ spec:
                                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                         description: A Secret in the namespace of the testnet. A name, such as `signer`.
                                       optional:
-                                        description: With `true` the pod also starts without it.
+                                        description: With `true` the pod starts even if this is missing.
                                         type: boolean
                                       key:
                                         type: string
@@ -1186,7 +1186,7 @@ spec:
                                         pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                         description: A ConfigMap in the namespace of the testnet. A name, such as `signer`.
                                       optional:
-                                        description: With `true` the pod also starts without it.
+                                        description: With `true` the pod starts even if this is missing.
                                         type: boolean
                                       key:
                                         type: string
@@ -1221,7 +1221,7 @@ spec:
                                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                     description: A Secret in the namespace of the testnet. A name, such as `signer`.
                                   optional:
-                                    description: With `true` the pod also starts without it.
+                                    description: With `true` the pod starts even if this is missing.
                                     type: boolean
                                 required:
                                   - name
@@ -1236,7 +1236,7 @@ spec:
                                     pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                     description: A ConfigMap in the namespace of the testnet. A name, such as `signer`.
                                   optional:
-                                    description: With `true` the pod also starts without it.
+                                    description: With `true` the pod starts even if this is missing.
                                     type: boolean
                                 required:
                                   - name
@@ -1252,7 +1252,7 @@ spec:
                                 minLength: 1
                                 maxLength: 50
                                 pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                                description: The name by which `volumeMounts` refers to it. A name, such as `certificates`.
+                                description: The name by which `volumeMounts` refers to the volume. A name, such as `certificates`.
                               configMap:
                                 type: object
                                 description: As in a volume of a pod.
@@ -1292,14 +1292,14 @@ spec:
                                 type: string
                                 maxLength: 512
                                 pattern: ^\/.
-                                description: Where it appears. It must lie outside of the node's folder.
+                                description: Where the volume is mounted. It must lie outside of the node's folder.
                               subPath:
                                 description: "The file or folder of the volume. Default: all of it."
                                 type: string
                                 minLength: 1
                                 maxLength: 512
                               readOnly:
-                                description: "Default: `false`."
+                                description: "Whether the mount is read-only. Default: `false`."
                                 type: boolean
                             required:
                               - name
@@ -1320,7 +1320,7 @@ spec:
                                   x-kubernetes-preserve-unknown-fields: true
                                 description: "The destinations: `podSelector`, `namespaceSelector` or `ipBlock`, as in a NetworkPolicy. From 1 to 16 items."
                               ports:
-                                description: "As in a NetworkPolicy. Default: all. From 1 to 16 items."
+                                description: "The allowed ports, as in a NetworkPolicy. Default: all. From 1 to 16 items."
                                 minItems: 1
                                 maxItems: 16
                                 type: array
@@ -1456,7 +1456,7 @@ spec:
                         description: "With `false` the nodes are behind NAT: they can dial, and others connect to them only by hole punching (docs/how-it-works/built-in-node.md). Default: `true`."
                         type: boolean
                       peers:
-                        description: "The groups whose nodes these nodes dial, such as the sentries of validators. Their only other peers are the nodes of groups that list this group. Needs a `network.topology.shape` other than `discovered`, which connects the groups without this field. Default: the peers of the topology. From 1 to 64 items."
+                        description: "The groups whose nodes these nodes dial, such as the sentries of validators. Their only other peers are the nodes of groups that list this group. Needs a `network.topology.shape` other than `discovered`. That topology connects the groups without this field. Default: the peers of the topology. From 1 to 64 items."
                         minItems: 1
                         maxItems: 64
                         type: array
@@ -1474,7 +1474,7 @@ spec:
                       client:
                         x-kubernetes-preserve-unknown-fields: true
                         pattern: ^(cometbft|cosmos|btcd|geth|bitcoind|etcd|monero)$
-                        description: "The program that the nodes run, with a `chain.protocol` other than `trellis`, or their execution client (docs/guides/presets/README.md). A name is short for `{ preset: NAME }`. Default: the protocol's usual client."
+                        description: "The program that the nodes run. With the protocol `trellis`, it is their execution client (docs/guides/presets/README.md). A name is short for `{ preset: NAME }`. Default: the protocol's usual client."
                         properties:
                           preset:
                             description: "A client that Trellis knows; the other fields adjust it. Default: `cometbft` and `cosmos` for those protocols, `btcd` for bitcoin, or the client in `chain.execution`."
@@ -1488,7 +1488,7 @@ spec:
                               - etcd
                               - monero
                           from:
-                            description: "A file of `kind: Preset`: its path relative to this file, or the name of an npm package. The other fields and `spec.chain` override its fields. For a cluster, `trellis up` and `trellis plan --resolved` replace it with them (docs/guides/write-a-preset.md)."
+                            description: "A file of `kind: Preset`: its path relative to this file, or the name of an npm package. The other fields and `spec.chain` override its fields. For a cluster, `trellis up` and `trellis plan --resolved` replace this field with the content of the preset (docs/guides/write-a-preset.md)."
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -1497,7 +1497,7 @@ spec:
                             type: object
                             properties:
                               command:
-                                description: The program and its arguments; required without a preset. It runs in the node's folder and must stay in the foreground until it gets its `stopSignal`. A word that begins with `./` or `../` is a path relative to this file, and the program `{node}` is Trellis' own Node.js. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{password}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.publicKey}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{port.NAME}`, `{peers}`, `{members}`, `{peer}`, `{member}` (docs/guides/own-client.md). From 1 to 64 items.
+                                description: The program and its arguments. It is required without a preset. It runs in the node's folder and must stay in the foreground until it gets its `stopSignal`. A word that begins with `./` or `../` is a path relative to this file. The program `{node}` is Trellis' own Node.js. All commands may contain `{name}`, `{index}`, `{home}`, `{host}`, `{chain}`, `{genesis}`, `{password}`, `{key}`, `{key.secp256k1}`, `{validator.key}`, `{validator.key.secp256k1}`, `{validator.publicKey}`, `{validator.index}`, `{validator.name}`, `{id}`, `{id.libp2p}`, `{id.secp256k1}`, `{id.enode}`, `{id.libp2p.secp256k1}`, `{port.NAME}`, `{peers}`, `{members}`, `{peer}`, `{member}` (docs/guides/own-client.md). From 1 to 64 items.
                                 minItems: 1
                                 maxItems: 64
                                 type: array
@@ -1558,7 +1558,7 @@ spec:
                                     - command
                                   x-kubernetes-preserve-unknown-fields: true
                               ports:
-                                description: "Ports by name, outside of 17400 to 17999: a number for TCP, or a text such as `9000/udp`. Commands get them as `{port.NAME}`, because on one machine Trellis may move them. Default: those of the preset, or `p2p: 17450` and `api: 17451`."
+                                description: "Ports by name, outside of 17400 to 17999: a number for TCP, or a text such as `9000/udp`. On one machine Trellis may move them, so commands get them as `{port.NAME}`. Default: those of the preset, or `p2p: 17450` and `api: 17451`."
                                 type: object
                                 additionalProperties:
                                   minimum: -9007199254740991
@@ -1567,13 +1567,13 @@ spec:
                                   pattern: ^\d{1,5}\/(tcp|udp)$
                                   x-kubernetes-int-or-string: true
                               endpoints:
-                                description: "The URLs that applications use, by name, with `{host}` and `{port.NAME}`; an empty text removes one. Prometheus scrapes `metrics`, and with `api: ethereum` Trellis looks there for a full mempool that the answers hide. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` that neither peers nor `listens` name (docs/guides/applications.md)."
+                                description: "The URLs that applications use, by name. They may contain `{host}` and `{port.NAME}`. An empty text removes an endpoint. Prometheus scrapes `metrics`. With `api: ethereum`, Trellis also looks there for a full mempool that the answers hide. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` that neither peers nor `listens` name (docs/guides/applications.md)."
                                 type: object
                                 additionalProperties:
                                   type: string
                                   maxLength: 512
                               closedMethods:
-                                description: "On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. A URL that names such a method is refused too. With this field those ports take no other body than JSON-RPC, and no TLS unless the preset sets it up, and the program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter. At most 128 items."
+                                description: "On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. A URL that names such a method is refused too. With this field, those ports accept only JSON-RPC bodies. They accept TLS only if the preset sets it up. The program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter. At most 128 items."
                                 maxItems: 128
                                 type: array
                                 items:
@@ -1581,7 +1581,7 @@ spec:
                                   minLength: 1
                                   maxLength: 128
                               accounts:
-                                description: "The accounts that your genesis funds, for `trellis env` and the library; the first group that lists any counts. Trellis spends from them only if the file has `spec.load`. With `api: ethereum`, the richest one then moves at most a quarter of its balance to the workload's own accounts, where the rest stays for later runs. Their keys are public, except for nodes that already run: there they derive from the first key of this list. With `api: cometbft` on a chain of the Cosmos SDK, they all send transfers to each other. Default: the preset's. At most 64 items."
+                                description: "The accounts that your genesis funds, for `trellis env` and the library. Only the first group that lists any counts. Trellis spends from them only if the file has `spec.load`. With `api: ethereum`, the richest one then moves at most a quarter of its balance to the workload's own accounts. What is left stays there for later runs. The keys of those accounts are public, except with nodes that already run, where they derive from the first key of this list. With `api: cometbft` on a chain of the Cosmos SDK, the listed accounts send transfers to each other. Default: the preset's. At most 64 items."
                                 maxItems: 64
                                 type: array
                                 items:
@@ -1602,7 +1602,7 @@ spec:
                                     - privateKey
                                   x-kubernetes-preserve-unknown-fields: true
                               setup:
-                                description: Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain `{home}`, `{chain}`, `{genesis}`, `{nodes}`. `{nodes}` is a JSON file with a list of all nodes. Each has `name`, `group`, `index`, `weight`, a field for each placeholder of a key, an id or the validator (`key`, `id.enode`, `validator.index` and so on), on a twin `twinOf`, and with direct connections or in pods `host`, `port` and `port.NAME`. All values but `weight` are texts. The commands can hand over ids and accounts in trellis-identities.json (docs/guides/own-client.md). At most 16 items.
+                                description: Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain `{home}`, `{chain}`, `{genesis}`, `{nodes}`. `{nodes}` is a JSON file with a list of all nodes. Each has `name`, `group`, `index`, `weight`, and a field for each placeholder of a key, an id or the validator (`key`, `id.enode`, `validator.index` and so on). A twin also has `twinOf`. With direct connections or in pods, a node also has `host`, `port` and `port.NAME`. All values but `weight` are texts. The commands can hand over ids and accounts in trellis-identities.json (docs/guides/own-client.md). At most 16 items.
                                 maxItems: 16
                                 type: array
                                 items:
@@ -1626,7 +1626,7 @@ spec:
                                     minLength: 1
                                     maxLength: 4096
                               startTimeout:
-                                description: "How long the client may take from its start to its first answer, and each command of `setup` and `prepare` to end. Default: `25s` for the answer, `5m` for a command. A duration, from `1s` to `1h`."
+                                description: "How long the client may take from its start to its first answer. It also limits each command of `setup` and `prepare`. Default: `25s` for the answer, `5m` for a command. A duration, from `1s` to `1h`."
                                 type: string
                                 maxLength: 32
                                 pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -1646,7 +1646,7 @@ spec:
                                   - SIGUSR1
                                   - SIGUSR2
                               cleanExitCodes:
-                                description: The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. A client that has not answered yet may also exit with 1, unless it is a service or geth. At most 16 items.
+                                description: The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other code fails a run. So does every exit that was not requested. A client that has not answered yet may also exit with 1, unless it is a service or geth. At most 16 items.
                                 maxItems: 16
                                 type: array
                                 items:
@@ -1654,7 +1654,7 @@ spec:
                                   minimum: 1
                                   maximum: 255
                               alarms:
-                                description: "The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in, and so is `transaction-panic`, which gives only a remark in a run that generates transactions (docs/guides/assertions.md)."
+                                description: "The lines of the client that fail a run, by name: a regular expression, `false`, or `match` and `except`. The names `race`, `sanitizer`, `panic` and `assertion` are built in. So is `transaction-panic`, which gives only a remark in a run that generates transactions (docs/guides/assertions.md)."
                                 type: object
                                 additionalProperties:
                                   x-kubernetes-preserve-unknown-fields: true
@@ -1681,7 +1681,7 @@ spec:
                                   minLength: 1
                                   maxLength: 4096
                               watch:
-                                description: "Like `status`, but the command keeps running: for each line with a height on its standard input, it prints the JSON as one line. From 1 to 64 items."
+                                description: Like `status`, but the command keeps running. For each line with a height on its standard input, it prints the JSON as one line. From 1 to 64 items.
                                 minItems: 1
                                 maxItems: 64
                                 type: array
@@ -1690,7 +1690,7 @@ spec:
                                   minLength: 1
                                   maxLength: 4096
                               stored:
-                                description: The command that reads the data of the stopped client, and prints the height of the newest block in it, or JSON with `height` and `hash`. It runs before each start on old data, must end within `startTimeout`, and must not change the data. Blocks in a write-ahead log count. With it, Trellis measures the durability of a client that does not answer without its peers. From 1 to 64 items.
+                                description: The command that reads the data of the stopped client, and prints the height of the newest block in it, or JSON with `height` and `hash`. It runs before each start on old data. It must end within `startTimeout`, and must not change the data. Blocks in a write-ahead log count. With this command, Trellis measures the durability of a client that does not answer without its peers. From 1 to 64 items.
                                 minItems: 1
                                 maxItems: 64
                                 type: array
@@ -1703,7 +1703,7 @@ spec:
                                 pattern: ^(ethereum|bitcoin|cometbft|beacon)$
                                 properties:
                                   standard:
-                                    description: The standard API that the client serves. Without it, `head` and one of `block` and `blocks` map its API. With it, they replace single fields, apart from `height`, `hash` and `parent`. Their expressions then read the block at `$height` and `$hash` (from `eth_getBlockByHash`, `getblock`, `block` or `/eth/v2/beacon/blocks`), unless they have a request of their own.
+                                    description: The standard API that the client serves. Without it, `head` and one of `block` and `blocks` map its API. With it, they only replace single fields, but never `height`, `hash` or `parent`. Their expressions then read the block at `$height` and `$hash` (from `eth_getBlockByHash`, `getblock`, `block` or `/eth/v2/beacon/blocks`), unless they have a request of their own.
                                     type: string
                                     enum:
                                       - ethereum
@@ -1711,7 +1711,7 @@ spec:
                                       - cometbft
                                       - beacon
                                   url:
-                                    description: "Where the client serves its API: an http or https URL, with a user and a password if it needs them. All requests keep its query. Default: `http://{host}:{port.api}`."
+                                    description: "Where the client serves its API: an http or https URL, with a user and a password if it needs them. All requests keep the query of this URL. Default: `http://{host}:{port.api}`."
                                     type: string
                                     minLength: 1
                                     maxLength: 4096
@@ -1727,19 +1727,19 @@ spec:
                                     type: object
                                     properties:
                                       ca:
-                                        description: The PEM file with the issuer of the server's certificate, or with that certificate if it is self-signed. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file.
+                                        description: The PEM file with the issuer of the server's certificate, or with that certificate if it is self-signed. The path is relative to the node's folder. If it begins with `./`, or the node is attached, it is relative to this file.
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                         pattern: ^[^-][^\n]*$
                                       cert:
-                                        description: The PEM file with the client certificate that Trellis presents. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file.
+                                        description: The PEM file with the client certificate that Trellis presents. The path is relative to the node's folder. If it begins with `./`, or the node is attached, it is relative to this file.
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                         pattern: ^[^-][^\n]*$
                                       key:
-                                        description: The PEM file with the key of `cert`, unless that file contains it. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file.
+                                        description: The PEM file with the key of `cert`, unless that file contains it. The path is relative to the node's folder. If it begins with `./`, or the node is attached, it is relative to this file.
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
@@ -1754,7 +1754,7 @@ spec:
                                         type: boolean
                                     x-kubernetes-preserve-unknown-fields: true
                                   cookieFile:
-                                    description: The file in which the client writes `user:password`. Trellis reads it for each request. The path is relative to the node's folder; if it begins with `./`, or the node is attached, to this file.
+                                    description: The file in which the client writes `user:password`. Trellis reads it for each request. The path is relative to the node's folder. If it begins with `./`, or the node is attached, it is relative to this file.
                                     type: string
                                     minLength: 1
                                     maxLength: 4096
@@ -1884,42 +1884,42 @@ spec:
                                         minLength: 1
                                         maxLength: 4096
                                       hash:
-                                        description: "Its hash. Default: `hash`."
+                                        description: "The hash of the block. Default: `hash`."
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                       parent:
-                                        description: "The hash of its parent. Default: `parent`."
+                                        description: "The hash of the parent block. Default: `parent`."
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                       time:
-                                        description: "Its time, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`."
+                                        description: "The time of the block, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`."
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                       producer:
-                                        description: The name or public key of the validator that produced it.
+                                        description: The name or public key of the validator that produced the block.
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                       transactions:
-                                        description: The ids of its transactions. `exec.submit` needs them. An item may also be an object with `id`, and with `failure` if it failed, or the `key` and `value` that it wrote.
+                                        description: The ids of the transactions in the block, which `exec.submit` needs. An item may also be an object with `id`. It then has `failure` if it failed, or the `key` and `value` that it wrote.
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                       signers:
-                                        description: The validators that signed it.
+                                        description: The validators that signed the block.
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                       doubleSigners:
-                                        description: The validators against which it contains a proof of double signing.
+                                        description: The validators against which the block contains a proof of double signing.
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                       nextProposer:
-                                        description: The validator whose turn follows it.
+                                        description: The validator whose turn is next.
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
@@ -1965,48 +1965,48 @@ spec:
                                         minLength: 1
                                         maxLength: 4096
                                       hash:
-                                        description: "Its hash. Default: `hash`."
+                                        description: "The hash of the block. Default: `hash`."
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                       parent:
-                                        description: "The hash of its parent. Default: `parent`."
+                                        description: "The hash of the parent block. Default: `parent`."
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                       time:
-                                        description: "Its time, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`."
+                                        description: "The time of the block, in seconds, milliseconds or nanoseconds since the epoch, or as text. Default: `time`."
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                       producer:
-                                        description: The name or public key of the validator that produced it.
+                                        description: The name or public key of the validator that produced the block.
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                       transactions:
-                                        description: The ids of its transactions. `exec.submit` needs them. An item may also be an object with `id`, and with `failure` if it failed, or the `key` and `value` that it wrote.
+                                        description: The ids of the transactions in the block, which `exec.submit` needs. An item may also be an object with `id`. It then has `failure` if it failed, or the `key` and `value` that it wrote.
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                       signers:
-                                        description: The validators that signed it.
+                                        description: The validators that signed the block.
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                       doubleSigners:
-                                        description: The validators against which it contains a proof of double signing.
+                                        description: The validators against which the block contains a proof of double signing.
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                       nextProposer:
-                                        description: The validator whose turn follows it.
+                                        description: The validator whose turn is next.
                                         type: string
                                         minLength: 1
                                         maxLength: 4096
                                     x-kubernetes-preserve-unknown-fields: true
                                   compare:
-                                    description: Requests about the block at `$height` with `$hash`, by names of your choice. Their whole answers must be the same on every node and at every time. With `standard`, they are asked besides the usual ones.
+                                    description: Requests about the block at `$height` with `$hash`, by names of your choice. Their whole answers must be the same on every node and at every time. With `standard`, they are sent besides the usual ones.
                                     type: object
                                     additionalProperties:
                                       type: object
@@ -2073,7 +2073,7 @@ spec:
                                     description: The body of `post`, which is sent as JSON. A text is sent as it is.
                                     x-kubernetes-preserve-unknown-fields: true
                                   id:
-                                    description: "The id of the transaction, as blocks list it. Default: the answer. Computed from `$transaction` alone, it is also known after a timeout."
+                                    description: "The id of the transaction, as blocks list it. If it is computed from `$transaction` alone, it is also known after a timeout. Default: the answer."
                                     type: string
                                     minLength: 1
                                     maxLength: 4096
@@ -2092,7 +2092,7 @@ spec:
                                     type: string
                                     minLength: 1
                                     maxLength: 4096
-                                description: "The command that sends the text `{transaction}` as a transaction and prints its id within 10 s, or such a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions."
+                                description: "The command that sends the text `{transaction}` as a transaction and prints its id within 10 s. It may also be a request. With `read`, the transaction must set `{key}` to `{value}`. Default: the transactions of the preset or of the standard API. Without any, verdicts do not measure transactions."
                               lookup:
                                 description: "The request that finds the transaction `$id`, and expressions for its answer (docs/guides/workload.md). Default: that of the standard API."
                                 type: object
@@ -2119,7 +2119,7 @@ spec:
                                     description: The body of `post`, which is sent as JSON. A text is sent as it is.
                                     x-kubernetes-preserve-unknown-fields: true
                                   absent:
-                                    description: "True for an answer which says that the node does not know it. Default: HTTP 404, or `null`."
+                                    description: "True for an answer which says that the node does not know the transaction. Default: HTTP 404, or `null`."
                                     type: string
                                     minLength: 1
                                     maxLength: 4096
@@ -2217,7 +2217,7 @@ spec:
                                     maxLength: 4096
                                 description: "The command or request that makes one block. Trellis calls it on the producers by their weight, and can then force a `reorg` (docs/guides/json-apis.md). Default: the client makes blocks by itself."
                               validators:
-                                description: "How the fault `validator` changes the set: a command or a request for each change, which runs in the node that it is about and must end within 30 s. `{weight}` is in the units of the Testnet's `weight`. With `join`, full nodes get a validator key too (docs/guides/validators.md). Default: what the preset or the standard API can do."
+                                description: "How the fault `validator` changes the set: a command or a request for each change. It runs in the node whose place changes, and must end within 30 s. `{weight}` is in the units of the Testnet's `weight`. With `join`, full nodes get a validator key too (docs/guides/validators.md). Default: what the preset or the standard API can do."
                                 type: object
                                 properties:
                                   join:
@@ -2345,7 +2345,7 @@ spec:
                                         x-kubernetes-preserve-unknown-fields: true
                                     description: The command or request that returns this validator from jail.
                                   rejoinArgs:
-                                    description: For a cluster like etcd, whose removed members cannot run on. The commands then run in another validator, which gets the name of the node as `{target}` and repeats them until they succeed. Trellis kills the node before `leave`, which must add it again without a vote. It then starts without any data, and from then on with these further arguments. At most 64 items.
+                                    description: "For a cluster like etcd, whose removed members cannot keep running: the further arguments with which a node rejoins. The commands then run in another validator, which gets the name of the node as `{target}` and repeats them until they succeed. Trellis kills the node before `leave`, which must add it again without a vote. The node then starts without any data, and keeps these arguments. At most 64 items."
                                     maxItems: 64
                                     type: array
                                     items:
@@ -2359,7 +2359,7 @@ spec:
                                 minLength: 1
                                 maxLength: 4096
                               dials:
-                                description: "Which peers a node dials, and gets in `{peers}`. With `all`, both nodes of a pair list each other. With `once` only one does, for a client that cannot handle two connections to a peer; pods with direct connections ignore that. Default: `once` with the presets cometbft, cosmos, btcd and geth, otherwise `all`."
+                                description: "Which peers a node dials, and gets in `{peers}`. With `all`, both nodes of a pair list each other. With `once` only one does, for a client that cannot handle two connections to a peer. Pods with direct connections ignore `once`. Default: `once` with the presets cometbft, cosmos, btcd and geth, otherwise `all`."
                                 type: string
                                 enum:
                                   - all
@@ -2395,7 +2395,7 @@ spec:
                             maxLength: 512
                             pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
                           dataPaths:
-                            description: "In a container or a pod: the folders besides `{home}` in which the client keeps data, so that faults of the disk and wipes reach them. On one machine the volumes of the image or of the Compose service count anyway. For a Compose service they may contain `{name}` and `{index}`, and `containers.dataPaths` names them for single nodes. At most 8 items."
+                            description: "In a container or a pod: the folders besides `{home}` in which the client keeps data, so that faults of the disk and wipes reach them. On one machine the volumes of the image or of the Compose service count anyway. For a Compose service the paths may contain `{name}` and `{index}`, and `containers.dataPaths` names them for single nodes. At most 8 items."
                             maxItems: 8
                             type: array
                             items:
@@ -2403,7 +2403,7 @@ spec:
                               maxLength: 512
                               pattern: ^(\/\.?[A-Za-z0-9_{}@+-][A-Za-z0-9_{}@+.-]*)+$
                           args:
-                            description: Further arguments, after those of the preset or of `exec.command`. They, `env` and `files` may contain the placeholders of `exec.command`. At most 64 items.
+                            description: Further arguments, after those of the preset or of `exec.command`. The arguments, `env` and `files` may contain the placeholders of `exec.command`. At most 64 items.
                             maxItems: 64
                             type: array
                             items:
@@ -2536,7 +2536,7 @@ spec:
                               - Delete
                         description: "On Kubernetes: a persistent volume for each node. Default: none, so a node's data is deleted with its pod."
                       pod:
-                        description: "On Kubernetes: the placement, labels and annotations of the pods (docs/guides/kubernetes/platform.md), and what their images need (docs/guides/kubernetes/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart; each other field replaces theirs. `spec.defaults.pod` describes these fields in full."
+                        description: "On Kubernetes: the placement, labels and annotations of the pods (docs/guides/kubernetes/platform.md), and what their images need (docs/guides/kubernetes/own-image.md). Labels and annotations add to those of `spec.defaults` and the operator's chart. Every other field replaces theirs. `spec.defaults.pod` describes these fields in full."
                         type: object
                         properties:
                           labels:
@@ -2673,7 +2673,7 @@ spec:
                                   maxLength: 256
                                   description: Name of the variable.
                                 value:
-                                  description: Its value.
+                                  description: The value of the variable.
                                   type: string
                                   maxLength: 4096
                                 valueFrom:
@@ -2691,7 +2691,7 @@ spec:
                                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                           description: A Secret in the namespace of the testnet.
                                         optional:
-                                          description: With `true` the pod also starts without it.
+                                          description: With `true` the pod starts even if this is missing.
                                           type: boolean
                                         key:
                                           type: string
@@ -2712,7 +2712,7 @@ spec:
                                           pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                           description: A ConfigMap in the namespace of the testnet.
                                         optional:
-                                          description: With `true` the pod also starts without it.
+                                          description: With `true` the pod starts even if this is missing.
                                           type: boolean
                                         key:
                                           type: string
@@ -2747,7 +2747,7 @@ spec:
                                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                       description: A Secret in the namespace of the testnet.
                                     optional:
-                                      description: With `true` the pod also starts without it.
+                                      description: With `true` the pod starts even if this is missing.
                                       type: boolean
                                   required:
                                     - name
@@ -2762,7 +2762,7 @@ spec:
                                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                                       description: A ConfigMap in the namespace of the testnet.
                                     optional:
-                                      description: With `true` the pod also starts without it.
+                                      description: With `true` the pod starts even if this is missing.
                                       type: boolean
                                   required:
                                     - name
@@ -2778,7 +2778,7 @@ spec:
                                   minLength: 1
                                   maxLength: 50
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                                  description: The name by which `volumeMounts` refers to it.
+                                  description: The name by which `volumeMounts` refers to the volume.
                                 configMap:
                                   type: object
                                   description: As in a volume of a pod.
@@ -2818,14 +2818,14 @@ spec:
                                   type: string
                                   maxLength: 512
                                   pattern: ^\/.
-                                  description: Where it appears.
+                                  description: Where the volume is mounted.
                                 subPath:
                                   description: The file or folder of the volume.
                                   type: string
                                   minLength: 1
                                   maxLength: 512
                                 readOnly:
-                                  description: "Default: `false`."
+                                  description: Whether the mount is read-only.
                                   type: boolean
                               required:
                                 - name
@@ -2846,7 +2846,7 @@ spec:
                                     x-kubernetes-preserve-unknown-fields: true
                                   description: "The destinations: `podSelector`, `namespaceSelector` or `ipBlock`, as in a NetworkPolicy."
                                 ports:
-                                  description: As in a NetworkPolicy.
+                                  description: The allowed ports, as in a NetworkPolicy.
                                   minItems: 1
                                   maxItems: 16
                                   type: array
@@ -2859,7 +2859,7 @@ spec:
                         type: object
                         properties:
                           type:
-                            description: "Type of the Service. The latter two need an `ipBlock` in `from`, and the operator's chart must allow them in `limits.serviceTypes`. Default: `ClusterIP`."
+                            description: "Type of the Service. `NodePort` and `LoadBalancer` need an `ipBlock` in `from`. The operator's chart must also allow them in `limits.serviceTypes`. Default: `ClusterIP`."
                             type: string
                             enum:
                               - ClusterIP
@@ -2897,7 +2897,7 @@ spec:
                                       pattern: ^[0-9a-fA-F.:]+\/\d{1,3}$
                                       description: The addresses that may connect. A range of addresses, such as `10.0.0.0/8`.
                                     except:
-                                      description: Those among them that may not. At most 16 items.
+                                      description: The addresses in `cidr` that may not connect. At most 16 items.
                                       maxItems: 16
                                       type: array
                                       items:
@@ -3248,23 +3248,23 @@ spec:
                       type: object
                       properties:
                         command:
-                          description: "Its program, in place of `client.command`: a name in PATH, or a path relative to this file."
+                          description: "The program of the release, in place of `client.command`: a name in PATH, or a path relative to this file."
                           type: string
                           minLength: 1
                           maxLength: 4096
                         version:
-                          description: Its version, in place of `client.version`, for the presets that have one. Not with `command`.
+                          description: The version of the release, in place of `client.version`, for the presets that have one. Not with `command`.
                           type: string
                           maxLength: 64
                           pattern: ^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$
                         image:
-                          description: Its container image, in place of `client.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`.
+                          description: The container image of the release, in place of `client.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`.
                           type: string
                           minLength: 1
                           maxLength: 512
                           pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
                         args:
-                          description: Its further arguments, which follow `client.args`. At most 32 items.
+                          description: Further arguments of the release, which follow `client.args`. At most 32 items.
                           maxItems: 32
                           type: array
                           items:
@@ -3272,27 +3272,27 @@ spec:
                             minLength: 1
                             maxLength: 4096
                     next:
-                      description: "The release that faults upgrade them to. Default: the groups' `client`."
+                      description: "The release that faults upgrade the nodes to. Default: the groups' `client`."
                       type: object
                       properties:
                         command:
-                          description: "Its program, in place of `client.command`: a name in PATH, or a path relative to this file."
+                          description: "The program of the release, in place of `client.command`: a name in PATH, or a path relative to this file."
                           type: string
                           minLength: 1
                           maxLength: 4096
                         version:
-                          description: Its version, in place of `client.version`, for the presets that have one. Not with `command`.
+                          description: The version of the release, in place of `client.version`, for the presets that have one. Not with `command`.
                           type: string
                           maxLength: 64
                           pattern: ^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?$
                         image:
-                          description: Its container image, in place of `client.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`.
+                          description: The container image of the release, in place of `client.image`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`.
                           type: string
                           minLength: 1
                           maxLength: 512
                           pattern: ^([a-zA-Z0-9][-a-zA-Z0-9.]*(:\d+)?\/)?[a-z0-9]+([._-]+[a-z0-9]+)*(\/[a-z0-9]+([._-]+[a-z0-9]+)*)*(:[A-Za-z0-9_][-A-Za-z0-9_.]{0,127})?(@sha256:[0-9a-f]{64})?$
                         args:
-                          description: Its further arguments, which follow `client.args`. At most 32 items.
+                          description: Further arguments of the release, which follow `client.args`. At most 32 items.
                           maxItems: 32
                           type: array
                           items:
@@ -3370,9 +3370,9 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 127
-                        description: The node that it uses, such as `rpc-0`, or a list. TRELLIS_RPC_URL leads to the first node. The list may also name other services, and nodes or services of other Testnets in the file, such as `hub/validator-0` (docs/guides/several-chains.md). The service starts when they are ready.
+                        description: The node that the service uses, such as `rpc-0`, or a list. TRELLIS_RPC_URL leads to the first node. The list may also name other services, and nodes or services of other Testnets in the file, such as `hub/validator-0` (docs/guides/several-chains.md). The service starts when they are ready.
                       image:
-                        description: The container image in which it runs. It is required if the nodes are containers or pods. The name of an image, such as `registry.example.com/trellis-node:0.1.0`.
+                        description: The container image in which the service runs. It is required if the nodes are containers or pods. The name of an image, such as `registry.example.com/trellis-node:0.1.0`.
                         type: string
                         minLength: 1
                         maxLength: 512
@@ -3390,14 +3390,14 @@ spec:
                           type: string
                           maxLength: 262144
                       ports:
-                        description: Its TCP ports by name, outside of 17400 to 17999. It must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.
+                        description: The TCP ports of the service by name, outside of 17400 to 17999. The service must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.
                         type: object
                         additionalProperties:
                           type: integer
                           minimum: -9007199254740991
                           maximum: 9007199254740991
                       prepare:
-                        description: "Commands that run in order before its first start, and again after a wipe. The fields of an `outputs.json` that they write become variables for others: `address` of the service `deploy` is TRELLIS_DEPLOY_ADDRESS. At most 16 items."
+                        description: "Commands that run in order before the first start of the service, and again after a wipe. The fields of an `outputs.json` that they write become variables for others: `address` of the service `deploy` is TRELLIS_DEPLOY_ADDRESS. At most 16 items."
                         maxItems: 16
                         type: array
                         items:
@@ -3460,12 +3460,12 @@ spec:
                             minLength: 1
                             maxLength: 4096
                           hash:
-                            description: The hash of that block.
+                            description: The hash of the newest block that the service has processed.
                             type: string
                             minLength: 1
                             maxLength: 4096
                           pending:
-                            description: The number of jobs that it has not finished.
+                            description: The number of jobs that the service has not finished.
                             type: string
                             minLength: 1
                             maxLength: 4096
@@ -3561,7 +3561,7 @@ spec:
                           - rule: duration(self) <= duration('1h')
                             message: must be at most 1h
                       stopTimeout:
-                        description: "How long it may take to end after its `stopSignal`. Default: `30s`. A duration, from `1s` to `4m`."
+                        description: "How long the service may take to end after its `stopSignal`. Default: `30s`. A duration, from `1s` to `4m`."
                         type: string
                         maxLength: 32
                         pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -3571,7 +3571,7 @@ spec:
                           - rule: duration(self) <= duration('4m')
                             message: must be at most 4m
                       stopSignal:
-                        description: "The signal that asks it to shut down. Default: `SIGTERM`."
+                        description: "The signal that asks the service to shut down. Default: `SIGTERM`."
                         type: string
                         enum:
                           - SIGTERM
@@ -3581,7 +3581,7 @@ spec:
                           - SIGUSR1
                           - SIGUSR2
                       cleanExitCodes:
-                        description: The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other fails a run, and so does every end that nobody asked for. A client that has not answered yet may also exit with 1, unless it is a service or geth. At most 16 items.
+                        description: The exit codes with which a process may end after its `stopSignal`, besides 0, 130 and 143. Any other code fails a run. So does every exit that was not requested. A client that has not answered yet may also exit with 1, unless it is a service or geth. At most 16 items.
                         maxItems: 16
                         type: array
                         items:
@@ -3589,7 +3589,7 @@ spec:
                           minimum: 1
                           maximum: 255
                       alarms:
-                        description: The lines of its output that fail a run, as in `client.exec.alarms` (docs/guides/assertions.md).
+                        description: The lines of the output that fail a run, as in `client.exec.alarms` (docs/guides/assertions.md).
                         type: object
                         additionalProperties:
                           x-kubernetes-preserve-unknown-fields: true
@@ -3720,7 +3720,7 @@ spec:
                     maxLength: 127
                     pattern: ^[^/]+\/[^/]+$
                 bridges:
-                  description: The ways on which money moves between the Testnets of this file. Each run sends transfers over them, and checks that every one arrived once or was refunded (docs/guides/several-chains.md). At most 8 items.
+                  description: The routes over which funds move between the Testnets of this file. Each run sends transfers over them, and checks that every one arrived once or was refunded (docs/guides/several-chains.md). At most 8 items.
                   maxItems: 8
                   type: array
                   items:
@@ -3738,12 +3738,12 @@ spec:
                         minLength: 1
                         maxLength: 63
                       to:
-                        description: "The testnet on which they arrive. Default: this one."
+                        description: "The testnet on which transfers arrive. Default: this one."
                         type: string
                         minLength: 1
                         maxLength: 63
                       within:
-                        description: "Time limit for a transfer while both chains are healthy. Default: 60 block intervals or `60s`, whichever is longer, plus the longest `duration` of a fault, or the time that the cut of a `reorg` has lasted. A duration, from `1s` to `2h`."
+                        description: "Time limit for a transfer while both chains are healthy. Default: 60 block intervals or `60s`, whichever is longer. Trellis adds to this default the longest `duration` of a fault, or the time that the cut of a `reorg` has lasted. A duration, from `1s` to `2h`."
                         type: string
                         maxLength: 32
                         pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
@@ -3753,7 +3753,7 @@ spec:
                           - rule: duration(self) <= duration('2h')
                             message: must be at most 2h
                       ibc:
-                        description: Sends ICS-20 transfers in both directions between two Cosmos SDK chains, some with short timeouts. With Compose, the last of `client.exec.accounts` sends them, which the relayer must not use. Not with `send` and the fields below.
+                        description: Sends ICS-20 transfers in both directions between two Cosmos SDK chains, some with short timeouts. With Compose, the last of `client.exec.accounts` sends them, so the relayer must not use that account. Not with `send` and the fields below.
                         type: object
                         properties:
                           channel:
@@ -3772,11 +3772,11 @@ spec:
                             items:
                               type: string
                               maxLength: 16384
-                            description: The program and its arguments, without a shell. It gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
+                            description: The program and its arguments, without a shell. The program gets the variables of `trellis env`. On one machine, words that begin with `./` or `../` are relative to this file. For example `["./deploy.sh"]`. From 1 to 64 items.
                         required:
                           - command
                       image:
-                        description: "In a cluster, the image of the pod in which its commands run. Default: `spec.image`, or one that has only `{node}`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
+                        description: "In a cluster, the image of the pod in which the commands of the bridge run. Default: `spec.image`, or one that has only `{node}`. The name of an image, such as `registry.example.com/trellis-node:0.1.0`."
                         type: string
                         minLength: 1
                         maxLength: 512
@@ -3962,7 +3962,7 @@ spec:
                               type: string
                               maxLength: 16384
                       issued:
-                        description: Gives the amount that the bridge has issued for it on the chain `to`.
+                        description: Gives the amount that the bridge has issued for the locked funds on the chain `to`.
                         type: object
                         properties:
                           rpc:
@@ -4009,7 +4009,7 @@ spec:
                     required:
                       - name
                 scripts:
-                  description: Files from your machine that are copied into the containers or pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports, so list only others (docs/guides/kubernetes/own-image.md). At most 128 items.
+                  description: Files from your machine that are copied into the containers or pods, such as the scripts of a client. `trellis up` and `trellis plan --resolved` add the files that a command names or that such a JavaScript file imports. List only other files (docs/guides/kubernetes/own-image.md). At most 128 items.
                   maxItems: 128
                   type: array
                   items:
@@ -4025,7 +4025,7 @@ spec:
                         type: string
                         maxLength: 200000
                       executable:
-                        description: "Whether it can be run as a program. Default: `false`."
+                        description: "Whether the file can be run as a program. Default: `false`."
                         type: boolean
                     required:
                       - path
@@ -4067,12 +4067,12 @@ spec:
                           minimum: 1
                           maximum: 1000000000
                         fees:
-                          description: Maximum that the transactions and the funding of their accounts may cost together, as a whole number of the chain's smallest unit, in quotes. Each counts with the most that it can cost. On an EVM, up to half of it moves to accounts derived from the first key, and stays there for later runs. Required where nodes that already run have `exec.accounts`. Trellis cannot know the cost of an `exec.submit`.
+                          description: The most that the transactions and the funding of their accounts may cost together. Write a whole number of the chain's smallest unit, in quotes. Each transaction counts with the most that it can cost. On an EVM, up to half of the limit moves to accounts derived from the first key, and stays there for later runs. Required where nodes that already run have `exec.accounts`. Trellis cannot know the cost of an `exec.submit`.
                           type: string
                           maxLength: 40
                           pattern: ^[0-9]+$
                     generator:
-                      description: What the fault `transactions` generates (docs/guides/transactions.md). Nodes that already run get such transactions only if this field is written, if only as `{}`.
+                      description: What the fault `transactions` generates (docs/guides/transactions.md). Nodes that already run get such transactions only if this field is written. `{}` is enough.
                       type: object
                       properties:
                         include:
@@ -4115,25 +4115,25 @@ spec:
                                 type: string
                                 maxLength: 63
                                 pattern: ^[A-Za-z]\w*$
-                                description: The name with which the types of its functions begin. For example `Vault`.
+                                description: The name of the contract. The types of its functions begin with it. For example `Vault`.
                               file:
-                                description: A JSON file with its `abi` and `bytecode`, as Foundry and Hardhat write it, or with only an ABI. The path is relative to this file. Trellis puts the content in the place of this field when it reads the Testnet. For example `./out/Vault.sol/Vault.json`.
+                                description: A JSON file with the `abi` and `bytecode`, as Foundry and Hardhat write it, or with only an ABI. The path is relative to this file. Trellis puts the content in the place of this field when it reads the Testnet. For example `./out/Vault.sol/Vault.json`.
                                 type: string
                                 maxLength: 512
                               abi:
-                                description: "Its ABI. Default: that in `file`. At most 1024 items."
+                                description: "The ABI of the contract. Default: that in `file`. At most 1024 items."
                                 maxItems: 1024
                                 type: array
                                 items:
                                   type: object
                                   x-kubernetes-preserve-unknown-fields: true
                               bytecode:
-                                description: "The code that creates it, from which it is deployed unless it has an `address`. Default: that in `file`."
+                                description: "The creation code. Trellis deploys it unless the contract has an `address`. Default: that in `file`."
                                 type: string
                                 maxLength: 393216
                                 pattern: ^0x([0-9a-fA-F]{2})+$
                               address:
-                                description: Where the chain has it already.
+                                description: The address of a contract that is already deployed.
                                 type: string
                                 maxLength: 42
                                 pattern: ^0x[0-9a-fA-F]{40}$
@@ -4144,13 +4144,13 @@ spec:
                   type: object
                   properties:
                     kernel:
-                      description: "With `true` network faults act on real packets in the kernel, and clients of other projects connect to each other directly, also over UDP. With `false` they connect through TCP relays, and on one machine they can also reach the internet. Default: the kernel is used on Linux with user namespaces, and in a cluster with net agents (docs/guides/kubernetes/real-packets.md). A cluster without agents refuses `true`."
+                      description: "With `true` network faults act on real packets in the kernel, and clients of other projects connect to each other directly, also over UDP. With `false` they connect through TCP relays, and on one machine they can also reach the internet. Default: the kernel is used on Linux with user namespaces, and in a cluster with net agents (docs/guides/kubernetes/real-packets.md). A cluster without net agents refuses `true`."
                       type: boolean
                     watchWrites:
                       description: "With `true` Trellis traces the writes and syncs of each node from its first start, which costs some CPU time. Without it, a `powerLoss` is refused, unless the Testnet accepts the gap `durability` or promises nothing after a crash. Default: true when `chaos run --on FILE` or a search starts the testnet for a power loss (docs/how-it-works/power-loss.md)."
                       type: boolean
                     coverage:
-                      description: "With `true` Trellis notes which of each client's own code runs, from its first start on, and the verdict of each run reports that. It needs no other build of the client. Default: true when `chaos run --coverage` or a search starts the testnet (docs/guides/coverage.md)."
+                      description: "With `true` Trellis notes which parts of each client's own code run, from its first start on. The verdict of each run reports them. It needs no other build of the client. Default: true when `chaos run --coverage` or a search starts the testnet (docs/guides/coverage.md)."
                       type: boolean
                     coveredPackages:
                       description: "The packages that `coverage` counts besides the client's own, each with those below it: import paths of Go such as `github.com/cosmos/cosmos-sdk`, crates of Rust, or namespaces of C++. At most 64 items."
@@ -4230,7 +4230,7 @@ spec:
                           description: As `affinity` in the spec of a pod.
                           x-kubernetes-preserve-unknown-fields: true
                         topologySpreadConstraints:
-                          description: "As in a pod. One without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items."
+                          description: "As in a pod. A constraint without `labelSelector` counts the pods of the same group, or the testnet's runners. Default: nodes are spread over machines where that is possible. At most 8 items."
                           maxItems: 8
                           type: array
                           items:
@@ -4265,7 +4265,7 @@ spec:
                         maxLength: 32
                         pattern: ^\d{1,3}(\.\d+)?%$
                       nodes:
-                        description: "Which nodes get the chosen alternative. With `some` only a random part does, for example to mix two versions; Trellis may split a group for that. With `late` only the groups that have `joins` do. Default: `all`."
+                        description: "Which nodes get the chosen alternative. With `some` only a random part does, for example to mix two versions. Trellis may split a group for that. With `late` only the groups that have `joins` do. Default: `all`."
                         type: string
                         enum:
                           - all
@@ -4278,7 +4278,7 @@ spec:
                         pattern: ^v?\d+(\.\d+){0,2}$
                     required:
                       - oneOf
-                  description: "Changes to this testnet that `trellis explore` tries at random; other commands ignore them (docs/guides/search.md). A list under the path of a field gives its values, such as `chain.blockInterval: [500ms, 2s]`. `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. An entry with another name lists its alternatives in `oneOf`. An entry replaces the variation of the same name in the preset, and `false` turns that off. Default: those of the preset."
+                  description: "Changes to this testnet that `trellis explore` tries at random. Other commands ignore them (docs/guides/search.md). A list under the path of a field gives its values, such as `chain.blockInterval: [500ms, 2s]`. `size`, `weights`, `load` and `lateNode` are built in, and `true` turns them on. An entry with another name lists its alternatives in `oneOf`. An entry replaces the variation of the same name in the preset, and `false` turns that off. Default: those of the preset."
                 suspend:
                   default: false
                   description: "On Kubernetes: `true` stops all nodes and keeps their volumes, and `false` continues the same chain. `trellis up` on one machine refuses `true`; use `trellis down --keep-data` there. Default: `false`."
@@ -4464,7 +4464,7 @@ spec:
                       name:
                         type: string
                         maxLength: 63
-                        description: Name of the node in faults and verdicts, which is that of its first pod.
+                        description: Name of the node in faults and verdicts, which is the name of its first pod.
                       group:
                         type: string
                         maxLength: 63
@@ -4472,7 +4472,7 @@ spec:
                       pod:
                         type: string
                         maxLength: 253
-                        description: Name of its latest pod.
+                        description: Name of the latest pod of the node.
                       uid:
                         type: string
                         maxLength: 64
@@ -4499,13 +4499,13 @@ spec:
                           - maxSeconds
                           - gapSeconds
                       goneSince:
-                        description: Since when it has had no pod.
+                        description: The time since which the node has had no pod.
                         type: string
                         maxLength: 64
                         format: date-time
                         pattern: ^(?:(?:\d\d[2468][048]|\d\d[13579][26]|\d\d0[48]|[02468][048]00|[13579][26]00)-02-29|\d{4}-(?:(?:0[13578]|1[02])-(?:0[1-9]|[12]\d|3[01])|(?:0[469]|11)-(?:0[1-9]|[12]\d|30)|(?:02)-(?:0[1-9]|1\d|2[0-8])))T(?:(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d+)?(?:Z))$
                       identity:
-                        description: What the node has said of itself. Absent until it has answered.
+                        description: The identity that the node has reported. Absent until it answers.
                         type: object
                         properties:
                           peerId:
@@ -4529,7 +4529,7 @@ spec:
                       - pod
                       - uid
                 height:
-                  description: Block heights of the nodes that answer. While nothing else changes, they are updated every 5s, and up to every 30s if the operator serves more than ten testnets.
+                  description: Block heights of the nodes that answer. While nothing else changes, they are updated every 5s. If the operator serves more than ten testnets, the interval grows to at most 30s.
                   type: object
                   properties:
                     min:
