@@ -21,11 +21,15 @@ const outputSchema = z.object({ value: z.number() }).nullish()
 
 const hashText = (bytes: Uint8Array): string => Buffer.from(bytes).reverse().toHex()
 
-/** Reads a block of Bitcoin's format. The transactions are those after the coinbase. */
+/**
+ * Reads a block of Bitcoin's format. The transactions are those after the coinbase.
+ * @throws Error if the client serves only the header
+ */
 export async function readRawBlock(rpc: BitcoinDialect, id: string) {
   const block = Block.fromHex(await rpc.ask(hex, 'getblock', id, 0))
   const parent = hashText(required(block.prevHash, 'the parent hash of block', id))
-  const all = required(block.transactions, 'the list of transactions of block', id)
+  const all = block.transactions
+  if (!all?.length) throw new Error(`it serves its block ${id} without a coinbase transaction`)
   const commitments = (): Commitments => ({
     format: 'raw',
     claimed: { hash: id, merkleroot: hashText(required(block.merkleRoot, 'the Merkle root of block', id)) },

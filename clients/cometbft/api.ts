@@ -117,6 +117,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       return
     }
     const ranked = await readValidators(height)
+    if (ranked.length === 0) throw new Error(`it lists no validators at height ${height}`)
     areKeysOurs ||= ranked.some(({ address }) => findValidator(address))
     known = { set: setOf(height, ranked), hash, upTo: height, next: nextTurn(ranked) }
   }

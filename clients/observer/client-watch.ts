@@ -283,7 +283,7 @@ export class ClientWatch {
     return this.#parts.now() - this.#mistake.since >= SILENT_AFTER_MS ? mistake.message : undefined
   }
 
-  /** Returns the head where a block has been taken before. */
+  /** Returns the head. Use it only after a block has been added. */
   get #knownHead(): DatedBlock {
     return required(this.head, 'the head')
   }

@@ -23,7 +23,7 @@ const PING_MS = 60_000
 /** A peer is dropped when it has not answered a ping for this time (p2p/conn). */
 const SILENT_MS = 45_000
 /**
- * CometBFT first redials a lost peer this often, at a fixed interval. Each dial may also take 3 s of jitter and a
+ * CometBFT first redials a lost peer this many times, at a fixed interval. Each dial may also take 3 s of jitter and a
  * handshake timeout of 20 s (p2p/switch).
  */
 const QUICK_DIALS = 20
