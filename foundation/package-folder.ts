@@ -1,3 +1,5 @@
+// Finds the folders in which Trellis is installed: its package, the package for this platform, and its clone.
+
 import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
@@ -18,7 +20,10 @@ export function packageFolder(here: string = dirname(fileURLToPath(import.meta.u
 export const platformPackage = (): string =>
   `${JSON.parse(readFileSync(join(packageFolder(), 'package.json'), 'utf8')).name}-${process.platform}-${process.arch}`
 
-/** Returns the folder of that package if it is installed in our version. Otherwise returns that of Trellis, as in a clone. */
+/**
+ * Returns the folder of that package if it is installed in our version. Otherwise returns that of Trellis, as in
+ * a clone.
+ */
 export function platformFolder(): string {
   const load = createRequire(join(packageFolder(), 'package.json'))
   try {
@@ -32,7 +37,10 @@ export function platformFolder(): string {
 /** In a package that `npm run install-cli` has put on the PATH, this file has the path of the clone. */
 export const CLONE_FILE = 'dist/clone'
 
-/** Returns the folder of the clone that Trellis was installed from, which may be gone. Otherwise returns the folder of Trellis. */
+/**
+ * Returns the folder of the clone that Trellis was installed from, which may be gone. Otherwise returns the folder
+ * of Trellis.
+ */
 export function cloneFolder(): string {
   const file = join(packageFolder(), CLONE_FILE)
   return existsSync(file) ? readFileSync(file, 'utf8') : packageFolder()

@@ -61,19 +61,19 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
   const { config, kubeConfig, log, identity, stop, electionTimes, pollTimes, watchTimes } = options
   const registered = registerMetrics({ ...operatorMetrics, ...testnetMetrics }, { ofProcess: true })
   const metrics = runtimeMetrics(registered)
-  const outside = new OutsideMetrics(registered)
+  const outsideMetrics = new OutsideMetrics(registered)
   const api = new Api(kubeConfig, { onAnswer: countAnswers(metrics) })
   const closed = new AbortController()
   const { namespace, lease } = config
 
-  const show = showLeader(metrics, lease)
+  const updateLeaderMetric = showLeader(metrics, lease)
   const { createLeader = (own: LeaderOptions) => new Leader(api, own) } = options
   const leader = createLeader({
     lease: { namespace, name: lease },
     identity,
     ...(electionTimes && { times: electionTimes }),
     onNote: note => {
-      show(note)
+      updateLeaderMetric(note)
       logElection(log, note)
     },
   })
@@ -83,13 +83,14 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     { program: 'operator', instance: identity, onDrop: reason => metrics.eventsDropped.inc({ reason }) },
     closed.signal,
   )
-  const changed = (key: string) => {
+  /** Queues a reconciliation of the testnet, with a delay if it is large, and notifies the clients of the read API. */
+  const onTestnetChange = (key: string) => {
     const delayMs = batchMs(testnets.nodeCount(key))
     if (delayMs > 0) controller.addAfter(key, delayMs)
     else controller.add(key)
     source.changed(key)
   }
-  const poller = new NodePoller({ onRound: changed, signal: closed.signal })
+  const poller = new NodePoller({ onRound: onTestnetChange, signal: closed.signal })
   const logInformer = informerLogger(log)
   const onNote = (name: string, resource: ApiResource, note: InformerNote) => {
     countNotes(metrics, resource)(note)
@@ -99,11 +100,12 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
   const stores = openStores({
     ...watching,
     onTestnet: key => {
-      changed(key)
+      onTestnetChange(key)
       chaos?.controller.add(key)
     },
     onDeleted: (resource, object) => testnets.memory.removed(resource, object),
   })
+  // `testnets` reconciles one testnet. `controller` below is the work queue that calls it.
   const testnets = new TestnetController({
     config,
     api,
@@ -114,7 +116,7 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     pollTimes,
     recheckSecretsMs: options.recheckSecretsMs,
     experimentOn: key => chaos?.reconciler.experimentOn(key),
-    onChange: changed,
+    onChange: onTestnetChange,
     closed: closed.signal,
   })
   const source = new TestnetReadSource(stores, testnets, poller)
@@ -127,8 +129,9 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     onError: (key, error, retryInMs) => log.warn('reconciliation failed', { testnet: key, error, retryInMs }),
   })
 
-  const chaosParts = (runner: NonNullable<OperatorConfig['runner']>) => {
-    const ofChaos: InformerSet = openChaosStores({
+  /** Creates the informers, the reconciler and the work queue for experiments. Its keys are testnets too. */
+  const createChaosParts = (runner: NonNullable<OperatorConfig['runner']>) => {
+    const chaosStores: InformerSet = openChaosStores({
       ...watching,
       onTestnet: key => {
         queue.add(key)
@@ -142,9 +145,9 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
       api,
       writer,
       recorder,
-      stores: ofChaos,
+      stores: chaosStores,
       testnetStores: stores,
-      onOutcome: outcome => outside.count(outcome),
+      onOutcome: outcome => outsideMetrics.count(outcome),
     })
     const queue: Controller = new Controller({
       name: 'chaos',
@@ -154,9 +157,9 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
       onError: (key, error, retryInMs) =>
         log.warn('reconciliation of experiments failed', { testnet: key, error, retryInMs }),
     })
-    return { controller: queue, reconciler, stores: ofChaos }
+    return { controller: queue, reconciler, stores: chaosStores }
   }
-  const chaos = config.runner && chaosParts(config.runner)
+  const chaos = config.runner && createChaosParts(config.runner)
 
   const controllers = [controller, ...(chaos ? [chaos.controller] : [])]
   const required = stores.required.places.flat()
@@ -166,8 +169,8 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
     for (const each of controllers) each.observe()
     for (const informer of informers) observeInformer(metrics, informer)
     // Only the leader exports these series; otherwise sums over all replicas would be wrong.
-    const view = leader.isLeader ? outsideView(source, chaos?.stores.list(experiments) ?? []) : nothing
-    outside.show(view)
+    const view = leader.isLeader ? outsideView(source, chaos?.stores.list(experiments) ?? []) : emptyView
+    outsideMetrics.show(view)
   })
   const health = await serveHealth({
     host: config.listen.host,
@@ -194,7 +197,7 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
   return { ports: { health: health.port, api: readApi.port }, leader, ended }
 }
 
-const nothing: OutsideView = { testnets: [], experiments: [] }
+const emptyView: OutsideView = { testnets: [], experiments: [] }
 
 function logElection(log: Log, note: LeaderNote): void {
   if (note.kind === 'leading') log.info('leading', { transitions: note.transitions })

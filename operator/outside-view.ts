@@ -1,4 +1,5 @@
-// Collects the values of the metrics in api/metrics/testnet.ts for a cluster's testnets and experiments. Pure.
+// Collects the *outside view* of a cluster: what the operator knows about its testnets and experiments, as opposed to
+// what each node exports about itself. The metrics in api/metrics/testnet.ts are computed from it. Pure.
 
 import { isProgressCondition, SAME_BUILD } from '../api/cluster/conditions.ts'
 import type { ExperimentStatus } from '../api/cluster/status.ts'
@@ -25,7 +26,7 @@ function seenTestnets(source: Source): SeenTestnet[] {
       node => node.state !== 'not-joined' && followsChain(node),
     )
     const heads = source.heads({ namespace, name }) ?? []
-    // Only the nodes that answered in the latest round give heights, because the other views may be older.
+    // Heights count only for the nodes that answered the latest poll, because those of the others may be out of date.
     const answered = new Set(heads.flatMap(({ members }) => members))
     return {
       namespace,
@@ -36,7 +37,7 @@ function seenTestnets(source: Source): SeenTestnet[] {
       conditions: (status.conditions ?? [])
         .filter(condition => !isProgressCondition(condition) && condition.type !== SAME_BUILD)
         .map(({ type, status }) => ({ type, holds: status === 'True' })),
-      // This is undefined before a new leader's first poll round, to tell that from a network in which no node answers.
+      // `heads` is undefined until a newly elected operator has polled once. An empty list means that no node answers.
       heads: observedAt === null ? undefined : heads,
       heights: nodes.flatMap(({ name, height, finalized }) =>
         answered.has(name) && height !== null && finalized !== null ? [{ head: height, finalized }] : [],
@@ -46,8 +47,8 @@ function seenTestnets(source: Source): SeenTestnet[] {
 }
 
 /**
- * Returns one entry for each testnet of the experiment. It returns none if the experiment is over, and none for a
- * schedule or repeats, whose runs are reported instead.
+ * Returns one entry for each testnet of the experiment, or none if the experiment is over. An experiment with
+ * `schedule` or `repeat` gets none either, because each of its runs is an experiment with its own entries.
  */
 function seenExperiments(stored: StoredExperiment): SeenExperiment[] {
   const { metadata, status = {} } = stored
@@ -66,8 +67,9 @@ function seenExperiments(stored: StoredExperiment): SeenExperiment[] {
 const verdicts = { Passed: 'passed', Failed: 'failed', Inconclusive: 'inconclusive', Aborted: 'aborted' } as const
 
 /**
- * Returns the outcome of a run if `after` is the first status that has one, and otherwise undefined. The process that
- * wrote that status counts the run. Status writes are conditional on the version, so each run is counted exactly once.
+ * Returns the outcome of a run if the status write from `stored.status` to `after` has completed it, and otherwise
+ * undefined. The operator that made this write counts the run in its metrics. A status write succeeds only for the
+ * current resource version, so each run is counted exactly once.
  */
 export function outcomeOf(stored: StoredExperiment, after: ExperimentStatus | undefined): RunOutcome | undefined {
   const testnet = testnetOf(stored)

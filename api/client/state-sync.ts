@@ -1,4 +1,5 @@
-// The snapshots that clients serve when a group has `sync: snapshot`, and the blocks that they keep.
+// Derives from a Testnet whether its clients take snapshots (for groups with `sync: snapshot`) or prune blocks, and
+// which nodes keep the blocks that the others need to catch up.
 
 import { describeProtocol, executionSpecs } from '../../clients/families/specs.ts'
 import { settingIn } from '../../clients/spec/setting-in.ts'
@@ -35,8 +36,9 @@ export const prunesBlocks = (spec: PeriodsSpec): boolean =>
   Boolean(describeProtocol(spec.chain?.protocol).canPrune) && spec.groups.some(({ client }) => prunes(spec, client))
 
 /**
- * Returns the nodes from which any other can catch up, where some clients prune blocks or start from snapshots; otherwise undefined.
- * Such a node is a peer of all and prunes nothing. It may have begun at a snapshot only if no node needs the first block.
+ * Returns the names of the nodes from which every other node can catch up. Such a node is a peer of all nodes, is there
+ * from the start, and prunes nothing. It may have started from a snapshot only if all nodes do.
+ * Returns undefined if no client prunes blocks or starts from a snapshot, because then every node has all blocks.
  */
 export function blockKeepers(spec: Testnet['spec']): string[] | undefined {
   const { groups } = spec

@@ -1,8 +1,8 @@
-// Which of a client's own code has run (docs/guides/coverage.md).
+// The schema of a coverage, which says which lines and functions of a client have run (docs/guides/coverage.md).
 import { z } from 'zod'
 import { lifePhases } from './life-phases.ts'
 
-/** Trellis looks into at most this many different executable files of one node or run. */
+/** Trellis measures at most this many different executable files of one node or run. */
 export const MAX_COVERED_PROGRAMS = 16
 /** The largest coverage that is accepted. A program of half a million lines takes a quarter of this. */
 export const MAX_COVERAGE_BYTES = 64 * 1_024 * 1_024
@@ -12,8 +12,8 @@ export const MAX_FUNCTION_NAME_CHARS = 1_024
 
 export const NEVER_RAN = -1
 /**
- * When the code first ran, counted from the start of the faults. It is 0 if the code ran before them, and NEVER_RAN if
- * it did not run.
+ * When the code first ran, in milliseconds after the start of the faults. It is 0 if the code ran before them, and
+ * NEVER_RAN if it did not run.
  */
 const ranAfterMs = z.int().min(NEVER_RAN)
 const text = z.string().max(4_096)
@@ -31,7 +31,7 @@ const functionCoverageSchema = z.object({
 const fileCoverageSchema = z.object({
   path: text,
   package: text,
-  /** The numbers of the lines that have code, in order, and for each its time. */
+  /** The numbers of the lines that have code, in order. `ranAfterMs` has one entry for each of them. */
   lines: z.array(z.int().min(0)).max(MAX_LINES_OF_FILE),
   ranAfterMs: z.array(ranAfterMs).max(MAX_LINES_OF_FILE),
   functions: z.array(functionCoverageSchema).max(MAX_LINES_OF_FILE),
@@ -41,12 +41,12 @@ const programCoverageSchema = z.object({
   /** The id is the same for copies of one file, so their lines and functions are in the same order. */
   id: text,
   name: text,
-  /** With `function`, a function has only its first line. */
+  /** What is measured. With `function`, `lines` has only the first line of each function. */
   unit: z.enum(['line', 'function']),
   files: z.array(fileCoverageSchema).max(MAX_FILES),
 })
 
-/** The answer to GET /v1/coverage on the administration port, and the sum of these answers in a record. */
+/** The answer to GET /v1/coverage on the administration port, and the merged answers of all nodes in a record. */
 export const coverageSchema = z.object({
   programs: z.array(programCoverageSchema).max(MAX_COVERED_PROGRAMS),
   /** Sentences about what is missing, such as a program that Trellis cannot see inside. */

@@ -47,8 +47,8 @@ interface UnstampedLines {
 }
 
 /**
- * Returns the lines of a node's log file. Our JSON lines become plain text. A line without any time, such as the last words of
- * Node.js, gets that of the next line.
+ * Returns the lines of a node's log file. Our JSON lines become plain text. A line without any time, such as a crash
+ * report of Node.js, gets the time of the next line.
  */
 export function parseLog(file: string, node: string, own: UnstampedLines = { source: 'trellis', endAt: 0 }): LogLine[] {
   const lines: LogLine[] = []

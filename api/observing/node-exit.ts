@@ -33,8 +33,8 @@ export const exitSchema = z.object({
   /** A client was ended because its sidecar or its tracer had failed. */
   isDefect: z.literal(true).optional(),
   /**
-   * The process was killed for memory, but not under its own limit, so its end is an interruption
-   * (api/control/out-of-memory.ts).
+   * The process was killed for lack of memory, but not because of its own limit. So the exit counts as an interruption
+   * of the run (api/control/out-of-memory.ts).
    */
   isOfMachine: z.literal(true).optional(),
   /** The signals that Trellis sent to it, in order. */
@@ -95,19 +95,27 @@ function hasFailedToStop({ sent = [], code, signal, hasCleanCode }: Omit<Process
 export const crashesOf = <Exit extends ProcessExit>({ exits = [] }: { readonly exits?: readonly Exit[] | undefined }) =>
   exits.filter(isCrash)
 
-interface SeenEnd
+/** What a supervisor has observed of an exit. `describeExit` turns it into a `ProcessExit`. */
+interface ObservedExit
   extends Pick<ProcessExit, 'at' | 'process' | 'sent' | 'tookMs' | 'code' | 'hasCleanCode' | 'isDefect'> {
   readonly signal: string | null
-  /** The end of what it wrote. */
+  /** The last part of the process's output. */
   readonly output: string
   /** The text from which its last words are taken, if not `output`. */
   readonly words?: string
-  /** The field with the time limit for its shutdown. */
+  /** The name of the setting that limits the shutdown, such as `client.exec.stopTimeout`. The reason quotes it. */
   readonly limit?: string
 }
 
-/** Returns the entry for an end. The reason quotes the last words unless the process ended as requested. */
-export function describeExit({ output, words = output, limit, sent = [], tookMs = 0, ...end }: SeenEnd): ProcessExit {
+/** Returns the `ProcessExit` for the record. Its reason quotes the last words unless the process ended as requested. */
+export function describeExit({
+  output,
+  words = output,
+  limit,
+  sent = [],
+  tookMs = 0,
+  ...end
+}: ObservedExit): ProcessExit {
   const facts = { ...end, signal: end.signal ?? undefined, ...(sent.length > 0 && { sent, tookMs }) }
   const how = endText(end.code, end.signal, sent.length === 0 || hasFailedToStop(facts) ? words : '')
   const asked = stopSignalOf({ sent })
@@ -121,7 +129,7 @@ export function describeExit({ output, words = output, limit, sent = [], tookMs 
   return { ...facts, reason, ...(last !== '' && { output: last.toWellFormed() }) }
 }
 
-/** Returns the time from the first signal until the end of a process, which is empty without a signal. */
+/** Returns the interval from the first signal to the exit, in epoch milliseconds. It is empty if no signal was sent. */
 export const shutdownOf = ({ at, tookMs = 0 }: Pick<ProcessExit, 'at' | 'tookMs'>) => ({
   from: at - tookMs,
   to: at,
@@ -136,23 +144,26 @@ export interface EndRequest extends Pick<ProcessExit, 'at' | 'sent'> {
 export const signalsOf = (request: EndRequest | undefined, endedAt: number) =>
   request && { sent: request.sent, tookMs: Math.round(Math.max(0, endedAt - request.at)) }
 
-/** How the processes of a client ended. `error` says why, unless they were asked to. */
+/** How the processes of a client ended. `error` gives the cause, and is absent after a requested stop. */
 export const clientReportSchema = z.object({ error: z.string().optional(), exits: z.array(exitSchema) })
 export type ClientReport = z.infer<typeof clientReportSchema>
 
 /** The reason for a crash is looked for in this many last lines of the log. */
 export const LAST_WORDS_LINES = 50
 
-/** Returns the line in the log of a node that has ended. */
+/** Returns the log line that reports a node's exit. */
 export const exitLine = (node: string, { reason }: ProcessExit, askedBy?: EndRequest['askedBy']): string =>
   `${node} ${reason}${askedBy ? ` (the ${askedBy} had asked for its end)` : ''}`
 
-/** Returns the ends of a client's processes if they are known, and otherwise explains that of the node from its log. */
+/**
+ * Returns the exits of a client's processes if its sidecar has reported them. Otherwise returns one exit for the node's
+ * own process, with a reason that it takes from `lines`, the end of the node's log.
+ */
 export function readExits(
   {
     client,
     ...end
-  }: Pick<SeenEnd, 'at' | 'code' | 'signal' | 'isDefect'> & { readonly client?: ClientReport | undefined },
+  }: Pick<ObservedExit, 'at' | 'code' | 'signal' | 'isDefect'> & { readonly client?: ClientReport | undefined },
   lines: readonly string[],
   request?: EndRequest,
 ): ProcessExit[] {
@@ -172,10 +183,10 @@ export function readExits(
 /** The default time for a clean shutdown. Kubernetes gives a pod the same time. */
 export const USUAL_STOP_TIMEOUT_MS = 30_000
 
-/** Tells whether a program has ended, and nothing has ever stopped it. */
+/** Returns whether a program has exited at least once, and never because of a request or a signal from Trellis. */
 export const hasEndedByItself = (exits: readonly ProcessExit[]): boolean =>
   exits.length > 0 && exits.every(({ sent, askedBy }) => !sent && !askedBy)
 
-/** Tells whether these are the ends of a one-off task: nothing has stopped it, and its last try has succeeded. */
+/** Returns whether these are the exits of a finished one-off task: nothing stopped it, and its last try succeeded. */
 export const hasFinishedTask = (exits: readonly ProcessExit[]): boolean =>
   hasEndedByItself(exits) && exits.at(-1)?.code === 0 && exits.every(({ code }) => code !== null)

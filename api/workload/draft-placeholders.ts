@@ -7,7 +7,7 @@ import type { Draft, DraftValue } from './generator.ts'
 export type DraftPlaceholder =
   /** `{account.2}` and `{validator.0}` stand for an item of a list. A family may have further lists. */
   | { readonly kind: 'item'; readonly list: string; readonly index: number }
-  /** `{12.order_id}` stands for the value that draft 12 showed as `order_id`. */
+  /** `{12.order_id}` stands for the value `order_id` in the result of the draft with the label 12. */
   | { readonly kind: 'shown'; readonly label: number; readonly name: string }
   /** `{now}`, `{now+30s}` and `{now-1h}` stand for a time. */
   | { readonly kind: 'time'; readonly offsetMs: number }
@@ -63,8 +63,8 @@ const textsIn = (value: DraftValue): string[] =>
   typeof value === 'string' ? [value] : Object.values(value ?? {}).flatMap(textsIn)
 
 /**
- * Returns the texts in braces that would be placeholders if their first word were spelled correctly, each with a suggestion.
- * A word alone, such as `{weight}`, counts as ordinary text.
+ * Returns the texts in braces that would be placeholders if their first word were spelled correctly, each with a
+ * suggestion. A word alone, such as `{weight}`, counts as ordinary text.
  */
 export function misspelledPlaceholders({ content }: Pick<Draft, 'content'>): { text: string; fix: string }[] {
   const inBraces = textsIn(content).flatMap(text => [...text.matchAll(IN_BRACES)])

@@ -1,4 +1,5 @@
-// The team's own workload: a program that prints one line for each of its operations (docs/guides/workload.md).
+// The schemas for the user's own workload, which is a program that prints one line for each operation that it performs
+// (docs/guides/workload.md).
 import { z } from 'zod'
 import { commandFields, MAX_OUTPUT_CHARS } from '../experiment/commands.ts'
 import { duration } from '../values/units.ts'
@@ -12,11 +13,12 @@ export const ownWorkloadFields = z.strictObject({
 
 /** What the record keeps about the run of the user's own workload. */
 export const ownWorkloadRunSchema = z.object({
-  /** The number of its operations. It is absent until it has ended. */
+  /** The number of operations that the program has reported. It is absent until the program has ended. */
   operations: z.int().min(0).optional(),
+  /** When the program ended, in milliseconds on the clock of the run's record. */
   endedAt: z.number().optional(),
   /** Why the run cannot pass, such as `ended with exit code 1 before the end of the run`. */
   problem: z.string().max(MAX_OUTPUT_CHARS).optional(),
-  /** The end of its other output, without keys. */
+  /** The last part of the program's other output, with secrets redacted. It is present only with a `problem`. */
   output: z.string().max(MAX_OUTPUT_CHARS).optional(),
 })

@@ -1,4 +1,5 @@
-// The verdict on a soak, at its end or so far. docs/guides/soak.md defines what it means.
+// Judges a soak test, while it runs or at its end, and decides whether it continues. docs/guides/soak.md defines the
+// verdict.
 
 import type { DriftPoint, SoakSummary } from '../../api/experiment/soak.ts'
 import type { Finding, Verdict } from '../../api/results/verdict.ts'
@@ -15,9 +16,12 @@ import type { SoakFigure } from './measure.ts'
 import { countRounds, type SoakState } from './state.ts'
 
 /** A soak can pass if at most this share of its rounds was inconclusive. */
-const DOUBTED_SHARE = 1 / 4
-/** At most this share of its time may be unjudged. Counting rounds is not enough, because one round can take hours when the machine sleeps. */
-const UNJUDGED_SHARE = 1 / 2
+const MAX_INCONCLUSIVE_SHARE = 1 / 4
+/**
+ * At most this share of its time may be unjudged. Counting rounds is not enough, because one round can take hours when
+ * the machine sleeps.
+ */
+const MAX_UNJUDGED_SHARE = 1 / 2
 
 /** Returns whether another round is to begin. `closing` counts the rounds that have begun after the planned time. */
 export function goesOn(state: SoakState, now: number, closing: number): boolean {
@@ -37,12 +41,12 @@ export function judgeSoak(state: SoakState, now: number, isRunning: boolean): Ve
   const elapsedMs = now - startedAt
   const failed = last?.verdict.result === 'failed' ? last : undefined
   const failures = failed?.verdict.findings.filter(({ passed }) => passed === false) ?? []
-  const ofRounds = failed ? undefined : checkRounds(state, elapsedMs, isRunning)
-  const ofSoak = [checkBlockTime(state), ofRounds].flatMap(finding => finding ?? [])
+  const roundsFinding = failed ? undefined : checkRounds(state, elapsedMs, isRunning)
+  const soakFindings = [checkBlockTime(state), roundsFinding].flatMap(finding => finding ?? [])
   const findings = [
     ...state.passes.filter(({ id }) => failures.every(other => other.id !== id)),
     ...failures,
-    ...ofSoak,
+    ...soakFindings,
   ]
   const growth = growthTexts(drift)
   const gaps = kept.gaps?.filter(({ id, status }) => status === 'accepted' || findings.every(other => other.id !== id))
@@ -51,8 +55,9 @@ export function judgeSoak(state: SoakState, now: number, isRunning: boolean): Ve
     ...Object.entries(state.skipped).map(([fault, why]) => ({ id: 'rounds' as const, text: `no ${fault}: ${why}` })),
     ...kept.remarks,
   ]
-  const hasEndedInDoubt = ofRounds?.passed === null && !isRunning && !state.aborted
-  const deciding = failed ?? (hasEndedInDoubt ? state.doubted.at(-1) : undefined)
+  const hasEndedInconclusive = roundsFinding?.passed === null && !isRunning && !state.aborted
+  // The verdict points to the folder of the round that has failed, or of the last inconclusive one.
+  const deciding = failed ?? (hasEndedInconclusive ? state.doubted.at(-1) : undefined)
   const about = { isRunning, startedAt, elapsedMs, plannedMs, rounds, spareNode, faults }
   const soak: SoakSummary = { ...about, drift, decidingRound: deciding?.folder }
   const { fidelity = 'userspace', images } = last?.verdict ?? {}
@@ -64,7 +69,9 @@ export function judgeSoak(state: SoakState, now: number, isRunning: boolean): Ve
     return { ...whole, result: 'failed', reason, cause: failed.verdict.cause, ...rest }
   }
   const but = growth[0] ? `, but ${growth[0]}` : ''
-  const lead = ofSoak.find(({ passed }) => passed === false) ?? ofSoak.findLast(({ passed }) => passed === null)
+  // The finding that decides the result is the first that has failed, or else the last that is unknown.
+  const lead =
+    soakFindings.find(({ passed }) => passed === false) ?? soakFindings.findLast(({ passed }) => passed === null)
   if (!lead?.cause) {
     const count = Object.values(faults).reduce((sum, each) => sum + each, 0)
     const reason = `the chain ran for ${age(elapsedMs)} with ${plural(count, 'mild fault')} and no failure${but}`
@@ -75,7 +82,10 @@ export function judgeSoak(state: SoakState, now: number, isRunning: boolean): Ve
   return { ...whole, result: 'inconclusive', reason: lead.value + (lead.id === 'rounds' ? but : ''), cause, ...rest }
 }
 
-/** Checks that enough rounds had a result. A few may be inconclusive, because a later pass shows that the chain was healthy or has recovered. */
+/**
+ * Checks that enough rounds had a result. A few may be inconclusive, because a later pass shows that the chain was
+ * healthy or has recovered.
+ */
 function checkRounds(state: SoakState, elapsedMs: number, isRunning: boolean): Finding {
   const { rounds, doubted, unjudgedMs, aborted, last, plannedMs } = state
   const count = countRounds(state)
@@ -83,7 +93,7 @@ function checkRounds(state: SoakState, elapsedMs: number, isRunning: boolean): F
     id: 'rounds',
     group: 'validity',
     title: 'Rounds judged',
-    limit: `at most ${percentText(DOUBTED_SHARE)} of the rounds are inconclusive, and not the last; at most ${percentText(UNJUDGED_SHARE)} of the time is unjudged`,
+    limit: `at most ${percentText(MAX_INCONCLUSIVE_SHARE)} of the rounds are inconclusive, and not the last; at most ${percentText(MAX_UNJUDGED_SHARE)} of the time is unjudged`,
     figures: rounds,
     evidence: doubted.map(({ number, verdict }) => `round ${number}: ${verdict.reason}`),
   } as const
@@ -92,11 +102,11 @@ function checkRounds(state: SoakState, elapsedMs: number, isRunning: boolean): F
   if (aborted !== undefined)
     return { ...finding, passed: null, cause: 'aborted', value: `aborted (${aborted}); ${soFar}` }
   const doubt = doubted.at(-1)
-  if (doubt && (doubt === last || rounds.inconclusive > DOUBTED_SHARE * count)) {
+  if (doubt && (doubt === last || rounds.inconclusive > MAX_INCONCLUSIVE_SHARE * count)) {
     const value = `${rounds.inconclusive} of ${plural(count, 'round')} had no clear result; in round ${doubt.number}: ${doubt.verdict.reason}`
     return { ...finding, passed: null, cause: doubt.verdict.cause?.kind ?? 'missing-data', value }
   }
-  if (unjudgedMs > UNJUDGED_SHARE * elapsedMs) {
+  if (unjudgedMs > MAX_UNJUDGED_SHARE * elapsedMs) {
     const value = `${age(unjudgedMs)} of ${age(elapsedMs)} went by between the rounds, or in rounds without a clear result`
     return { ...finding, passed: null, cause: 'missing-data', value }
   }
@@ -105,14 +115,15 @@ function checkRounds(state: SoakState, elapsedMs: number, isRunning: boolean): F
 }
 
 /**
- * Compares the last third of the rounds with the first, as `pace` compares the two ends of one run. A chain that makes blocks
- * only for transactions has no block time of its own.
+ * Checks that the block time in the last third of the rounds is not much longer than in the first third. Returns
+ * undefined if there are too few rounds, or the slowdown may be chance. It also skips a chain that has one leader, or
+ * that makes blocks only for transactions.
  */
 function checkBlockTime({ series, testnet }: SoakState): Finding | undefined {
   const pointsOf = (figure: SoakFigure) => series.find(each => each.figure === figure)?.points ?? []
   const points = pointsOf('blockTime')
   if (points.length < MIN_DRIFT_POINTS || !testnet.emptyBlocks || testnet.blocks === 'leader') return undefined
-  const { early, late } = timesOf(points)
+  const { early, late } = detrendedThirds(points)
   // A young chain may be faster than its interval.
   const allowedMs = Math.max(meanOf(early), testnet.blockIntervalMs) / USUAL_PACE
   const isSlower = (times: readonly number[]): boolean =>
@@ -129,13 +140,17 @@ function checkBlockTime({ series, testnet }: SoakState): Finding | undefined {
   const slower = `the chain has become slower: ${text}`
   if (meanOf(late) <= allowedMs) return { ...finding, passed: true, value: text }
   if (!isSlower(late)) return undefined
-  return isSlower(timesOf(pointsOf('ownBlockTime')).late)
+  // `ownBlockTime` leaves out the delays of the machine. If it has not grown, the machine may explain the slowdown.
+  return isSlower(detrendedThirds(pointsOf('ownBlockTime')).late)
     ? { ...finding, passed: false, cause: 'comparison', value: slower }
     : { ...finding, passed: null, cause: 'late-machine', value: `${slower}, but the machine was late` }
 }
 
-/** Returns the values of the first and the last third. Each keeps its mean and loses the trend, which would count as scatter. */
-function timesOf(points: readonly DriftPoint[]): { early: number[]; late: number[] } {
+/**
+ * Returns the values of the first and the last third, each detrended around its own mean. The significance test would
+ * otherwise count the trend as variance.
+ */
+function detrendedThirds(points: readonly DriftPoint[]): { early: number[]; late: number[] } {
   const { slope = 0 } = trendOf(points) ?? {}
   const levelled = (third: readonly DriftPoint[]): number[] => {
     const middleAt = meanOf(third.map(({ at }) => at))

@@ -1,5 +1,7 @@
-// Gets the files of the testnet's setup in a pod, where no `up` has brought them. One node runs the setup and offers the result, and
-// the operator stores the first offer for good (operator/testnet/setup-keeper.ts). A node uses only what is stored, even its own offer.
+// Gives a node in a cluster the files of the testnet's setup, such as a genesis. On one machine `trellis up` makes
+// them. In a cluster one node runs the setup and offers the result to the operator, which stores the first offer
+// permanently (operator/testnet/setup-keeper.ts). Every node, even the one that made the offer, waits for the
+// stored copy.
 
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -16,12 +18,15 @@ import { identitiesIn, withIdentities } from '../setup/identities.ts'
 import { runSetup } from '../setup/run.ts'
 import { compressSetup, decompressSetup, MAX_STORED_SETUP_CHARS, SETUP_ROUTE, storedSetup } from '../setup/stored.ts'
 
-const LOOK_EVERY_MS = 100
+const POLL_EVERY_MS = 100
 
 const offerFile = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'setup-offer')
 const hasFiles = (dataDir: string): boolean => existsSync(join(dataDir, ARCHIVE_FILE))
 
-/** Returns the routes for the operator. The files may contain keys, so they belong behind the administration token. */
+/**
+ * Returns the routes with which the operator fetches (GET) and delivers (PUT) the files, as a compressed archive in
+ * base64. The files may contain keys, so the caller must protect the routes with the administration token.
+ */
 export const setupRoutes = (dataDir: string): Router =>
   Router()
     .get(SETUP_ROUTE, (_, response, next) => {
@@ -57,7 +62,7 @@ export async function obtainSetup(
     if (!existsSync(mounted)) log.info('waiting for the files of the setup, which the operator brings', { from: node })
     while (!signal.aborted && !hasFiles(dataDir))
       if (existsSync(mounted)) writeSetupArchive(dataDir, decompressSetup(readFileSync(mounted)))
-      else await pause(LOOK_EVERY_MS, signal)
+      else await pause(POLL_EVERY_MS, signal)
     if (hasFiles(dataDir)) rmSync(offer, { force: true })
   } catch (error) {
     if (error instanceof SetupError) throw new ConfigError(`${error.message}; ${error.fix}`, { cause: error })

@@ -1,3 +1,5 @@
+// Describes in one line how a process ended, with the line of its output that best explains why.
+
 import { alarmPatterns, headlineOf, LOG_ENTRY } from '../text/alarm-patterns.ts'
 import { isErrorLevel, readLogMessage } from '../text/log-message.ts'
 import { abridged } from '../text/truncated.ts'
@@ -10,7 +12,10 @@ const MAX_LINES_AFTER_ERROR = 60
 const MAX_SHUTDOWN_LINES = 10
 
 const COLOUR = /\p{Cc}\[[\d;]*m/gu
-/** These reports have their reason in the first line, above the stack. Within a log entry they do not count: that panic was recovered. */
+/**
+ * These reports have their reason in the first line, above the stack. Within a log entry they do not count: that panic
+ * was recovered.
+ */
 const FATAL_REPORTS = [alarmPatterns.panic, alarmPatterns.sanitizer, /^fatal error: /]
 const ERROR = /^(?:\w*error|fatal)(?: \[\w+\])?:|^(?:Exception in thread|Caused by:) /i
 /** Lines of a stack trace, and what Node.js writes below one. */
@@ -30,8 +35,8 @@ export function withoutUsage(lines: readonly string[]): readonly string[] {
 }
 
 /**
- * Returns how a process ended, as in `ended with exit code 2: panic: ...`. The quotation is the most useful line of its output:
- * a panic or the report of a sanitizer, or else its last error, or else its last line.
+ * Returns how a process ended, as in `ended with exit code 2: panic: ...`. The quotation is the most useful line of its
+ * output: a panic or the report of a sanitizer, or else its last error, or else its last line.
  */
 export function endText(code: number | null, signal: string | null, output: string): string {
   const written = output.replaceAll(COLOUR, '')
@@ -51,7 +56,8 @@ function lastWords(lines: readonly string[]): string | undefined {
   const last = entries.at(-1)
   const error = entries.findLast(({ hasLevel, level }) => hasLevel && isErrorLevel(level))
   if (!error || !last?.hasLevel || last === error) return last?.line
-  // The search compares errors up to "; then", so the text must already be short enough that the caller does not cut those words out.
+  // The search compares errors up to "; then", so the text must already be short enough that the caller does not cut
+  // those words out.
   const then = `; then ${abridged(last.line, MAX_WORDS_CHARS / 3)}`
   return abridged(error.line, MAX_WORDS_CHARS - then.length) + then
 }

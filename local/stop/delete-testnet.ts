@@ -1,6 +1,6 @@
-// The only place where data of a testnet is deleted. `npm run lint` allows only `trellis down`, the end of a ttl and the end of a
-// temporary testnet to use it. A restore that fails is deleted too, because its file has the data. In all other cases in which
-// a testnet ends or fails to start, its data is kept.
+// Deletes the data of a testnet. `npm run lint` lets only two files import this one: take-down.ts for `trellis down`,
+// and supervise.ts, which decides when a testnet that ends is deleted, for example when its ttl expires or it was
+// temporary. A testnet whose restore has failed is deleted too, because the saved file still has its data.
 
 import { rmSync } from 'node:fs'
 import { fromSystemError } from '../errors.ts'

@@ -1,4 +1,5 @@
-// Notices that peers have stopped delivering blocks. A node's own blocks prove nothing: an eclipsed miner still makes them.
+// Notices that peers have stopped delivering blocks. A node's own blocks prove nothing: an eclipsed miner still
+// makes them.
 import type { Genesis } from '../../api/configs/node-config.ts'
 
 /**
@@ -22,11 +23,14 @@ export class BlockSilence {
     this.#since = now
   }
 
+  /** Notes that a peer has delivered a block. */
   received(now: number): void {
     this.#since = now
   }
 
-  /** This node made a block with that public key. */
+  /**
+   * Notes the public key with which this node produces blocks, so that its own weight is left out of the expected rate.
+   */
   produced(producer: string): void {
     const { validators } = this.#lottery
     const ownWeight = validators.find(({ publicKey }) => publicKey === producer)?.weight ?? 0

@@ -1,5 +1,6 @@
-// Handles the answers to header requests: checks that they link and are valid, and that the peer's claim about its head
-// holds.
+// Handles the answers to header requests in two steps. `headersArrived` checks that the headers form a chain, and asks
+// for their validation. `headersChecked` stores the valid ones, and compares them with the head that the
+// peer announced.
 import { required } from '../../foundation/required.ts'
 import type { Millis } from '../chain/types.ts'
 import { FINALITY_RETRY_MS } from './bounds.ts'
@@ -10,6 +11,7 @@ import type { SyncOffence } from './offences.ts'
 import { backOff, type SyncPeer, succeeded } from './peer-table.ts'
 import { type HeaderCheck, type OpenHeadersRequest, punish, type SyncState } from './state.ts'
 
+/** Takes a peer's answer. Returns a `check-headers` effect for its new headers, or a penalty if it is malformed. */
 export function headersArrived(
   state: SyncState,
   request: OpenHeadersRequest,
@@ -20,17 +22,18 @@ export function headersArrived(
   if (!peer) return []
   const first = headers[0]
   if (!first) return emptyAnswer(peer, request, now)
-  if (headers.length > request.max) return blame(peer, 'sync-malformed-answer', now)
-  if (headers.some(link => state.invalid.has(link.hash))) return blame(peer, 'sync-invalid-block', now)
-  if (!request.locator.includes(first.parent) || !isLinked(headers)) return blame(peer, 'sync-unlinked-headers', now)
+  if (headers.length > request.max) return backOffAndPunish(peer, 'sync-malformed-answer', now)
+  if (headers.some(link => state.invalid.has(link.hash))) return backOffAndPunish(peer, 'sync-invalid-block', now)
+  if (!request.locator.includes(first.parent) || !isLinked(headers))
+    return backOffAndPunish(peer, 'sync-unlinked-headers', now)
   // The pending header that the answer continues was dropped while the answer was on its way.
   if (!isKnown(state, first.parent)) return []
   peer.emptyHeaders = 0
-  const fresh = headers.findIndex(link => !isKnown(state, link.hash))
+  const firstNew = headers.findIndex(link => !isKnown(state, link.hash))
   const isFull = headers.length === request.max
-  const links = fresh === -1 ? [] : headers.slice(fresh)
+  const links = firstNew === -1 ? [] : headers.slice(firstNew)
   const check: HeaderCheck = { peer: peer.id, target: request.target, links, full: isFull }
-  const lastKnown = headers[fresh === -1 ? headers.length - 1 : fresh - 1]
+  const lastKnown = headers[firstNew === -1 ? headers.length - 1 : firstNew - 1]
   if (lastKnown && state.tree.entries.has(lastKnown.hash)) peer.tip = lastKnown.hash
   const start = links[0]
   if (!start) {
@@ -43,6 +46,10 @@ export function headersArrived(
   return [{ kind: 'check-headers', request: request.id, peer: peer.id, headers: links.map(link => link.header), after }]
 }
 
+/**
+ * Takes the result of `check-headers`, and inserts the valid headers into the tree. Returns a penalty if the peer has
+ * sent an invalid header, or has lied about its head.
+ */
 export function headersChecked(state: SyncState, event: SyncEvent & { kind: 'checked' }, now: Millis): SyncEffect[] {
   const check = state.checks.get(event.request)
   if (!check) return []
@@ -53,9 +60,10 @@ export function headersChecked(state: SyncState, event: SyncEvent & { kind: 'che
   for (const link of valid) {
     if (isKnown(state, link.hash)) continue
     const parentWork = workOf(state, link.parent)
-    // The parent was dropped or condemned while the check ran.
+    // The parent was dropped or marked invalid while the check ran.
     if (parentWork === undefined) break
     const entry = insertHeader(state.tree, link, parentWork, check.peer, now)
+    // A light node downloads no bodies, so it queues the header for import with an empty one.
     if (state.scope === 'headers') hold(state, entry, { header: link.header, transactions: [] }, 0, check.peer)
   }
   if (!peer) return []
@@ -71,7 +79,7 @@ export function headersChecked(state: SyncState, event: SyncEvent & { kind: 'che
     backOff(peer, now, false)
     return []
   }
-  return blame(peer, 'sync-invalid-headers', now)
+  return backOffAndPunish(peer, 'sync-invalid-headers', now)
 }
 
 /** Checks the peer's claim about its head, once the peer has sent its whole chain. */
@@ -93,9 +101,9 @@ function settleClaim(state: SyncState, peer: SyncPeer, last: HeaderLink, isFull:
   return ++peer.falseClaims < 2 ? [] : [punish(peer.id, 'sync-false-status')]
 }
 
+/** Handles an answer without headers. A peer is punished from the second time that it cannot back up its status. */
 function emptyAnswer(peer: SyncPeer, request: OpenHeadersRequest, now: Millis): SyncEffect[] {
-  // The peer may just have left the chain that it announced, or forwarded a block that lost. Its next status shows
-  // that.
+  // An honest peer may just have switched forks, or have forwarded a block of a losing fork. So ask for its status.
   const claimed = peer.head?.hash === request.target && peer.head.work !== null
   if (peer.head?.hash === request.target) peer.head = null
   const effects: SyncEffect[] = [{ kind: 'request-status', peer: peer.id }]
@@ -121,7 +129,7 @@ export function planFinality(state: SyncState, now: Millis): SyncEffect[] {
   return []
 }
 
-function blame(peer: SyncPeer, offence: SyncOffence, now: Millis): SyncEffect[] {
+function backOffAndPunish(peer: SyncPeer, offence: SyncOffence, now: Millis): SyncEffect[] {
   backOff(peer, now, false)
   return [punish(peer.id, offence)]
 }

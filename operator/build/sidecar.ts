@@ -1,5 +1,6 @@
-// The sidecar of a client in a pod. It runs in the client's image, which may contain nothing but the client: an init container
-// copies the sidecar there, with Node.js and its libraries (clients/sidecar/install.ts).
+// Builds the parts of a pod that run a client's sidecar. The sidecar runs in the client's image, which may contain
+// nothing but the client. So an init container copies the sidecar, Node.js and its libraries into a shared volume
+// (clients/sidecar/install.ts).
 
 import { keeperSocket, TOOLS_FOLDER } from '../../api/cluster/pod-layout.ts'
 import { required } from '../../foundation/required.ts'
@@ -23,7 +24,10 @@ export const INSTALLED_NODE = [
   `${TOOLS_FOLDER}/node`,
 ]
 
-/** Returns the command of the container of a process that has an image of its own. */
+/**
+ * Returns the command for a further container of a node, which a process with its own image needs. The command runs the
+ * keeper (runtime/supervisor/containers/keeper.ts), through which the sidecar starts programs in that container.
+ */
 export const keeperCommand = (process: string): string[] => [
   ...INSTALLED_NODE,
   '--max-semi-space-size=1',

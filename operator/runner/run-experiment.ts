@@ -69,13 +69,14 @@ import { withRetry } from './with-retry.ts'
 /** Runners apply their fields under this field manager. */
 export const RUNNER_FIELD_MANAGER = 'trellis-runner'
 const READ_WITHIN_MS = 30_000
-/** The request whether the run was aborted or deleted has this short limit, because it delays the end of the faults. */
+/** The check whether the run was aborted or deleted may take this long. It is short, because the faults wait for it. */
 const ASK_WITHIN_MS = 2_000
 /**
  * Storing the evidence may take this long, and less if the runner has to end. The status must also be written before
  * the run's deadline.
  */
-const KEEP_WITHIN_MS = { usual: 300_000, ending: 15_000 }
+const STORE_WITHIN_MS = { usual: 300_000, ending: 15_000 }
+/** Lifting the remaining faults may take this long. */
 const LIFT_WITHIN_MS = 30_000
 
 export interface StoredRunOptions {
@@ -92,12 +93,12 @@ export interface StoredRunOptions {
   readonly agentPort?: number | undefined
   /** The patterns of the images that a script may give nodes. */
   readonly images?: readonly string[] | undefined
-  /** Whether the admission policy has checked each author of a script with the mark for privileged fields. */
+  /** Whether the experiment's script may use privileged fields (`isScriptTrusted` in chaos/command-policy.ts). */
   readonly trustsScript?: boolean
   readonly log: Log
   readonly meters: RunnerMeters
   readonly evidence: JobEvidence
-  /** Returns the function that is called when the pod of a testnet's node begins to go during the run. */
+  /** Returns the function that is called when the pod of a testnet's node begins to terminate during the run. */
   readonly onPodLeaving?: (testnet: string) => OnPodLeaving
   /** Aborted when this process has to end. It then lifts its faults and judges the run so far. */
   readonly stop: AbortSignal
@@ -135,6 +136,7 @@ export async function runStored(options: StoredRunOptions): Promise<void> {
         onProblem: error => log.warn('the status could not be written', { error: String(error) }),
       },
     )
+    // `ending` ends the run in order, with a verdict. `handedOver` makes this process give up without one.
     const ending = new AbortController()
     const handedOver = Promise.withResolvers<never>()
     const abandon = (reason: string): void => handedOver.reject(new HandOverError(reason))
@@ -147,18 +149,18 @@ export async function runStored(options: StoredRunOptions): Promise<void> {
       else if (state.hasBegun) ending.abort(new Error("the runner's pod was evicted or deleted"))
       else {
         // The journal is stored first, because it may already prove a crash.
-        if (storage.isHeld) await orLeave(storage.flush(signal))
+        if (storage.isHeld) await storeOrHandOver(storage.flush(signal))
         abandon('it was stopped before it injected a fault, so it leaves the run to another runner')
       }
     }
     if (options.stop.aborted) void onStop()
     else options.stop.addEventListener('abort', () => void onStop(), { once: true })
     const storage = new JournalStorage(api, writer, stored, options.holder)
-    const orLeave = (storing: Promise<void>, liftMs = 0): Promise<void> =>
+    const storeOrHandOver = (storing: Promise<void>, liftMs = 0): Promise<void> =>
       storing.catch(async error => {
         const reason = `the journal could not be stored: ${(error as Error).message}`
-        // This runner lifts its faults itself, because there may be no successor. A deleted experiment takes the rights
-        // of its runner with it.
+        // This runner lifts its faults itself, because there may be no successor. Deleting an experiment also deletes
+        // the role bindings of its runner, which is one reason why the write can fail.
         if (!(error instanceof SupersededError)) {
           ending.abort(new Error(reason))
           await pause(liftMs, signal)
@@ -167,7 +169,7 @@ export async function runStored(options: StoredRunOptions): Promise<void> {
         return new Promise<never>(() => {})
       })
     const events = faultReporter(stored, writer, options, signal)
-    const parts = { ...options, events, stop: ending.signal, status, storage, writer, signal, state, orLeave }
+    const parts = { ...options, events, stop: ending.signal, status, storage, writer, signal, state, storeOrHandOver }
     await Promise.race([runToItsEnd(stored, parts), handedOver.promise])
   } catch (error) {
     // The experiment was deleted during the run.
@@ -236,18 +238,19 @@ interface RunParts extends StoredRunOptions {
    * Waits for a write of the journal. If the write fails, the promise never resolves, and this runner hands the run
    * over after it has had `liftMs` to end its faults.
    */
-  readonly orLeave: (storing: Promise<void>, liftMs?: number) => Promise<void>
+  readonly storeOrHandOver: (storing: Promise<void>, liftMs?: number) => Promise<void>
 }
 
 class UnsupportedError extends Error {
   override readonly name = 'UnsupportedError'
 }
 
+/** Takes over the journal, carries out the run or finishes that of a lost runner, and writes the final status. */
 async function runToItsEnd(stored: StoredExperiment, parts: RunParts): Promise<void> {
-  const { evidence, storage, status, log, stop, signal, orLeave } = parts
+  const { evidence, storage, status, log, stop, signal, storeOrHandOver } = parts
   const earlier = await storage.takeOver(signal)
   if (earlier.isOver) return log.info('the experiment is already over')
-  void orLeave(storage.keepFlushing(signal), LIFT_WITHIN_MS)
+  void storeOrHandOver(storage.keepFlushing(signal), LIFT_WITHIN_MS)
   const record = earlier.journal === '' ? undefined : parseJournal(earlier.journal)
   let last: RunnerStatus
   try {
@@ -264,11 +267,11 @@ async function runToItsEnd(stored: StoredExperiment, parts: RunParts): Promise<v
     last = statusOfRefusal(error, stop)
     await evidence.store(
       { ...stored, status: last },
-      AbortSignal.any([signal, AbortSignal.timeout(KEEP_WITHIN_MS.ending)]),
+      AbortSignal.any([signal, AbortSignal.timeout(STORE_WITHIN_MS.ending)]),
     )
   }
   log.info('the run is over', { phase: last.phase, reason: last.reason, message: last.message })
-  await orLeave(storage.flush(signal))
+  await storeOrHandOver(storage.flush(signal))
   await parts.events.flush()
   await status.end(last)
   if (last.record !== undefined && last.evidence === undefined)
@@ -304,14 +307,15 @@ async function finishLostRun(
   parts: RunParts,
 ): Promise<RunnerStatus> {
   const { state, signal } = parts
-  const released = pause(HELD_MS, signal)
+  // The lost runner may still write its progress for this long, which must not overwrite the final status.
+  const predecessorSilent = pause(HELD_MS, signal)
   if (isTruncated) state.notes.push('the journal was too long for ConfigMaps, so only its beginning was judged')
   const opened = await openRun(parts, signal).catch(error => {
     state.notes.push(`its testnet could not be read: ${(error as Error).message}`)
   })
   if (opened && record.cutOffAt !== undefined)
     await Promise.all(testnetsIn(record).map((own, index) => cleanUp(own, opened.chains[index], isTruncated, parts)))
-  await released
+  await predecessorSilent
   const run = opened?.run ?? { conclude: async () => judge(record) }
   // After several lost runners the report is skipped, because they may have run out of memory while writing it.
   return await conclude(stored, run, { record, journal, isVerdictOnly: successors > 2 }, parts)
@@ -330,6 +334,10 @@ function statusOfRefusal(error: unknown, stop: AbortSignal): RunnerStatus {
   throw error
 }
 
+/**
+ * Starts to watch the pods of one testnet, and builds the target on which the runner acts. `before` is the injector
+ * that a lost runner has used.
+ */
 async function openTarget(input: RunInput, secrets: Secrets, parts: RunParts, before?: 'kernel' | 'userspace') {
   const { api, agentPort, signal, stop } = parts
   const { namespace = '' } = parts.name
@@ -341,7 +349,10 @@ async function openTarget(input: RunInput, secrets: Secrets, parts: RunParts, be
   return { pods, ...(await clusterTarget({ api, namespace, input, secrets, pods, agentPort, signal, stop, before })) }
 }
 
-/** Ends the faults and the commands of a lost runner. A failure becomes a note, because all of them also end by themselves. */
+/**
+ * Ends the faults and the commands of a lost runner. A failure becomes a note, because all of them also end
+ * by themselves.
+ */
 async function cleanUp(
   record: RunRecord,
   chain: { input: RunInput; secrets: Secrets } | undefined,
@@ -378,7 +389,7 @@ async function carryOut(stored: StoredExperiment, opened: OpenedRun, parts: RunP
   }
   const verdict = await run.soak({ record, onVerdict, stop }, stored, signal).finally(close)
   const status = statusAfterSoak(verdict, { ...state, at: Date.now(), aborted: state.isAborted })
-  return await storeEvidence(stored, status, timeToKeep(stored, parts).inTime, parts)
+  return await storeEvidence(stored, status, evidenceDeadline(stored, parts).inTime, parts)
 }
 
 /**
@@ -398,7 +409,7 @@ async function prepareRecording({ experiment, testnet, ...opened }: OpenedRun, p
   )
   const hasOpenFaults = script !== undefined || experiment.spec.soak !== undefined
   const all = await Array.fromAsync(opened.chains, chain => openChain(chain, hasOpenFaults, parts))
-  // The outputs of services may be secrets, which the journal must know in any case.
+  // The views are also read for services, because their outputs may be secrets that the journal must redact.
   const needsViews = script || testnet.others || input.expanded.services?.length || usesEndpoints(experiment)
   const views = needsViews ? await readCommandViews(all, namespace, signal) : []
   const secrets = views[0]?.secrets ?? []
@@ -413,7 +424,7 @@ async function prepareRecording({ experiment, testnet, ...opened }: OpenedRun, p
   meters.testnet = input.expanded.name
   const flush = (): Promise<void> => {
     state.hasBegun = true
-    return parts.orLeave(storage.flush(signal), LIFT_WITHIN_MS)
+    return parts.storeOrHandOver(storage.flush(signal), LIFT_WITHIN_MS)
   }
   const routes = await openRoutes(bridgesIn(experiment, testnet), bridge => bridgeCommandsInPod(all, bridge))
   const recordOne = async ({ experiment: document, previous, openJournal }: RunToRecord): Promise<RecordedEnd> => {
@@ -438,9 +449,9 @@ async function prepareRecording({ experiment, testnet, ...opened }: OpenedRun, p
         if (storage.isHeld) status.say(state.soFar ? statusWhileSoaking(progress, state.soFar) : statusWhile(progress))
       },
     })
-    await parts.orLeave(storage.flush(signal))
+    await parts.storeOrHandOver(storage.flush(signal))
     const targets = chains.map(({ target }) => target)
-    // A runner does not know whether somebody will delete the testnet.
+    // The testnet may be used after the run, so a thread dump must not end a node.
     return { record, threads: (verdict, inTime) => takeThreadDumps(targets, verdict, { mayEnd: false }, inTime) }
   }
   return { record: recordOne, close: () => commandPods.close() }
@@ -472,19 +483,21 @@ async function openChain(
   return { input, secrets, pods, target }
 }
 
-/** Returns the target with its steps and checks, and with the metrics of the runner. */
+/** Adds the commands for steps and checks to the target, meters its faults, and notes when its testnet is gone. */
 function completeTarget(
   experiment: Experiment,
   target: ChaosTarget,
   commands: Commands | undefined,
   { meters, state }: RunParts,
 ): ChaosTarget {
-  const held = new Map(experiment.faults.map(fault => [rowId(experiment.name, fault.name), writtenName(fault)]))
+  const faultNamesByRule = new Map(
+    experiment.faults.map(fault => [rowId(experiment.name, fault.name), writtenName(fault)]),
+  )
   return {
     ...target,
     commands,
-    links: meters.metered(target.links, held),
-    machines: meters.metered(target.machines, held),
+    links: meters.metered(target.links, faultNamesByRule),
+    machines: meters.metered(target.machines, faultNamesByRule),
     gone: async () => {
       const reason = await target.gone?.()
       state.testnetGone ||= reason !== undefined
@@ -504,7 +517,7 @@ async function conclude(
   parts: RunParts,
 ): Promise<RunnerStatus> {
   const { events, status: writer, storage, state } = parts
-  const { inTime, withinMs } = timeToKeep(stored, parts)
+  const { inTime, withinMs } = evidenceDeadline(stored, parts)
   const at = Date.now()
   const status = await run.conclude(end, stored, inTime).then(
     verdict => statusAfter({ record: end.record, verdict }, { ...state, at, aborted: state.isAborted }),
@@ -520,20 +533,20 @@ async function conclude(
   return await storeEvidence(stored, status, inTime, parts)
 }
 
-/** Returns the time that is left for the evidence, and a signal that aborts at its end. */
-function timeToKeep(stored: StoredExperiment, { stop, signal }: RunParts) {
-  const leftMs = Date.parse(stored.status?.plan?.endsBy ?? '') - Date.now() - KEEP_WITHIN_MS.ending
+/** Returns how long storing the evidence may take (`withinMs`), and a signal that aborts after that (`inTime`). */
+function evidenceDeadline(stored: StoredExperiment, { stop, signal }: RunParts) {
+  const leftMs = Date.parse(stored.status?.plan?.endsBy ?? '') - Date.now() - STORE_WITHIN_MS.ending
   const late = new AbortController()
   const limitTo = (ms: number): void => void setTimeout(() => late.abort(), ms).unref()
   const withinMs = stop.aborted
-    ? KEEP_WITHIN_MS.ending
-    : Math.min(KEEP_WITHIN_MS.usual, Math.max(leftMs || 0, ASK_WITHIN_MS))
+    ? STORE_WITHIN_MS.ending
+    : Math.min(STORE_WITHIN_MS.usual, Math.max(leftMs || 0, ASK_WITHIN_MS))
   limitTo(withinMs)
-  stop.addEventListener('abort', () => limitTo(KEEP_WITHIN_MS.ending), { once: true })
+  stop.addEventListener('abort', () => limitTo(STORE_WITHIN_MS.ending), { once: true })
   return { withinMs, inTime: AbortSignal.any([signal, late.signal]) }
 }
 
-/** Returns the final status with what the store of results has taken. */
+/** Sends the evidence to the store of results, and returns the final status with the store's receipt. */
 async function storeEvidence(
   stored: StoredExperiment,
   status: RunnerStatus,

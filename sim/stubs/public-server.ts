@@ -1,4 +1,5 @@
-// Replaces runtime/http/public.ts: the same server, whose status the witness reads too.
+// Replaces runtime/http/public.ts in the simulator. It starts the same server, and also lets sim/witness.ts read the
+// node's status directly, so that tests can check a verdict against the node's real chain.
 import type { RunningServer } from '../../foundation/net/http-listener.ts'
 import { type PublicOptions, startPublicServer as start } from '../../runtime/http/public.ts'
 import { showToWitness } from '../witness.ts'

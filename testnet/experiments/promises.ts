@@ -1,3 +1,6 @@
+// Derives from a Testnet what its chain promises, such as its kind of finality, and how a run learns its
+// block interval.
+
 import { apiSettingsOf } from '../../api/client/client-api.ts'
 import type { ExecSettings } from '../../api/client/exec.ts'
 import { hasListedNodes } from '../../api/testnet/attached.ts'
@@ -14,7 +17,10 @@ import { describeApi } from '../../clients/families/specs.ts'
 /** A checkpoint becomes final two epochs after its slot, and stays the newest final one for a third. */
 const FINALITY_EPOCHS = 3
 
-/** Returns what the chain promises: the defaults of its protocol, what the settings of its clients imply, and what its file says. */
+/**
+ * Returns what the chain promises: the defaults of its protocol, what the settings of its clients imply, and what its
+ * file says.
+ */
 export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
   const settings = spec.groups
     .filter(group => isProducer(group) || group.nodes)
@@ -74,8 +80,9 @@ function impliedBy({ api, produce }: ExecSettings = {}): Partial<ChainPromises> 
 }
 
 /**
- * Returns where a run gets the block interval of the user's own client from. With `measurement` the run measures it. With `file` the
- * Testnet states it, and the run compares that with what it sees. Returns undefined if the run does neither.
+ * Returns where a run gets the block interval of the user's own client from. With `measurement` the run measures it.
+ * With `file` the Testnet states it, and the run compares that with what it sees. Returns undefined if the run
+ * does neither.
  */
 export function blockIntervalSource({ spec }: Pick<Testnet, 'spec'>): TestnetFacts['blockIntervalFrom'] {
   const { blocks, emptyBlocks } = chainPromises({ spec })

@@ -1,3 +1,5 @@
+// Turns the status that a node reports into the fields of its `NodeView`.
+
 import type { NodeView } from '../../api/cluster/read-api.ts'
 import type { NodeStatus } from '../../api/observing/observation.ts'
 
@@ -28,8 +30,8 @@ export const withNewestSet = (statuses: readonly (NodeStatus | null | undefined)
   statuses.flatMap(status => (status?.validators ? status : [])).sort((a, b) => b.head.height - a.head.height)[0]
 
 /**
- * Returns the fields of a node's view that come from its own status. They are null or absent if the node does not answer.
- * `newest` is the result of `withNewestSet`: only that node's view gets the validator set.
+ * Returns the fields of a node's view that come from its own status. They are null or absent if the node does not
+ * answer. `newest` is the result of `withNewestSet`: only that node's view gets the validator set.
  */
 export const reportedView = (status: NodeStatus | undefined, newest: NodeStatus | undefined): ReportedView => ({
   height: status?.head.height ?? null,

@@ -1,16 +1,16 @@
-// Writes random programs in the notation of assembly.ts. Pure.
+// Writes random EVM programs in the notation of assembly.ts. Pure.
 //
-// A program keeps a checksum on the stack, and each statement leaves the stack as high as it found it. The checksum takes
-// in every result and ends up in a log, so a node that computes anything else gets another receipt.
+// A program keeps a checksum on the stack, and each statement leaves the height of the stack unchanged. Every result is
+// added to the checksum, which ends up in a log. So a node that computes a different result gets a different receipt.
 //
-// A program calls and pays only constant addresses from `targets`, unused ones, itself and what it has created. It reads
-// COINBASE and other computed addresses, but never pays them, and never runs computed bytes as code.
+// A program calls and pays only the addresses in `targets`, unused addresses, itself and the contracts that it has
+// created. It reads COINBASE and other computed addresses, but never pays them, and never runs computed bytes as code.
 
 import type { Chance } from '../../../foundation/math/chance.ts'
 import { type Opcode, opcodeBytes, opcodes } from './opcodes.ts'
 import { edgeNumber, randomHex, several, sizeBetween, unusedAddress } from './random-values.ts'
 
-/** There are few slots, so that programs read what others have stored. */
+/** Programs use only this many storage slots, so that they often read what another has stored. */
 const SLOTS = 4
 const MAX_EXPRESSION_DEPTH = 2
 /** No account has this much. */
@@ -21,7 +21,7 @@ export const LOG_CHECKSUM = '0 MSTORE 32 0 LOG0'
 export const RETURN_CHECKSUM = '0 MSTORE 32 0 RETURN'
 export const REVERT_WITH_CHECKSUM = '0 MSTORE 32 0 REVERT'
 
-/** Returns the code that creates a contract with this code. */
+/** Returns the init code that deploys `code`. It runs `before` first. */
 export const creationOf = (code: string, before = ''): string => `${before} [ ${code} ] 0 RETURN`.trim()
 
 /** Writes the statements of one scenario's programs. It uses only the instructions that the chain has. */
@@ -39,7 +39,8 @@ export class ProgramWriter {
   }
 
   /**
-   * Returns a checksum and up to `most` statements. They contain no SELFDESTRUCT, so an account can delegate to them.
+   * Returns code that pushes the initial checksum and runs up to `most` statements. It contains no SELFDESTRUCT, so an
+   * account can delegate to it (EIP-7702).
    */
   body(most: number): string {
     return `0 ${this.#statements(most, 2)}`
@@ -49,10 +50,13 @@ export class ProgramWriter {
   callOfNew(code: string, gas: number | 'GAS', call = this.#anyCall()): string {
     const value = takesValue(call) ? [this.#operand('v', 0)] : []
     const operands = ['32 0', this.#chance.pick([0, 32]), 0, ...value, `DUP${5 + value.length}`, gas]
-    return `${this.#create(creationOf(code))} ${operands.join(' ')} ${call} ADD ADD ${this.#takeInReturned()}`
+    return `${this.#create(creationOf(code))} ${operands.join(' ')} ${call} ADD ADD ${this.#addReturnData()}`
   }
 
-  /** Returns a statement of calls within calls, each of another new contract. `end` gives the last words of each. */
+  /**
+   * Returns a statement of `depth` nested calls, each to a new contract and with half the gas of its caller. `end`
+   * returns the final instructions of each contract.
+   */
   nestedCalls(depth: number, gas: number, end: () => string): string {
     const inner = depth > 1 ? this.nestedCalls(depth - 1, Math.floor(gas / 2), end) : ''
     return this.callOfNew(`${this.body(2)} ${inner} ${end()}`, gas)
@@ -74,7 +78,7 @@ export class ProgramWriter {
   callOfPrecompile(address: string, input: string, gas: number): string {
     const call = this.#anyCall()
     const value = takesValue(call) ? '0' : ''
-    return `64 0 [ 0x${input} ] 0 ${value} ${BigInt(address)} ${gas} ${call} ADD ${this.#takeInReturned()}`
+    return `64 0 [ 0x${input} ] 0 ${value} ${BigInt(address)} ${gas} ${call} ADD ${this.#addReturnData()}`
   }
 
   /** Returns a statement that repeats another. */
@@ -138,6 +142,7 @@ export class ProgramWriter {
     return [...[...operands].map(kind => this.#operand(kind, depth)).reverse(), name].join(' ')
   }
 
+  /** Returns code that pushes one operand. `kind` is one of the letters that `Row` in opcodes.ts explains. */
   #operand(kind: string, depth: number): string {
     const chance = this.#chance
     switch (kind) {
@@ -162,6 +167,7 @@ export class ProgramWriter {
     }
   }
 
+  /** Returns code that pushes a 256-bit word: a constant, or an expression that is nested at most `depth` deep. */
   #word(depth: number): string {
     const chance = this.#chance
     if (depth > 0 && chance.is(0.35)) {
@@ -194,7 +200,8 @@ export class ProgramWriter {
     return isSalted ? `GAS [ ${creation} ] 0 0 CREATE2` : `[ ${creation} ] 0 0 CREATE`
   }
 
-  #takeInReturned(): string {
+  /** Returns code that adds the hash of the last call's return data to the checksum, or on old forks its first word. */
+  #addReturnData(): string {
     if (!this.#has('RETURNDATASIZE')) return '0 MLOAD ADD'
     return 'RETURNDATASIZE 0 0 RETURNDATACOPY RETURNDATASIZE 0 KECCAK256 ADD'
   }

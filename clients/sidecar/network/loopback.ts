@@ -1,4 +1,4 @@
-// Forwards the ports at which a client listens only on loopback, so that they are open at the address of its node too.
+// Finds the ports that a client has bound only to loopback, and forwards them from the address of its node.
 // The client then sees the observer and applications as local callers. Ports for peers are never forwarded.
 
 import { createServer } from 'node:net'
@@ -12,12 +12,12 @@ import { readSockets } from '../../../runtime/network/socket-table.ts'
 import type { NodeProcess } from '../../../runtime/node-process.ts'
 import { apiTargetOf, LOOPBACK_HOSTS } from '../../observer/api-target.ts'
 
-const LOOK_EVERY_MS = { atFirst: 200, later: 5_000 }
+const POLL_EVERY_MS = { atFirst: 200, later: 5_000 }
 /**
- * A port is forwarded only after this many looks, because a client may open it at the node's address a moment later,
- * and must not find it taken.
+ * A port is forwarded only after this many polls of the socket table. The client may bind it at the node's address a
+ * moment later, which would fail if the forwarder had taken it.
  */
-const SETTLING_LOOKS = 5
+const SETTLING_POLLS = 5
 
 /**
  * This script forwards one port. Node.js cannot enter a namespace, so a process inside it does the work. Its arguments
@@ -30,7 +30,10 @@ net.createServer(options, outer => {
 }).listen(port, host).maxConnections = 1024
 process.stdin.resume().on('end', () => process.exit())`
 
-/** This remembers what earlier starts have shown of each `host:port`, so that a fault cannot mislead a later start. */
+/**
+ * Records for each `host:port` whether the client bound it only to loopback at an earlier start. Later starts reuse the
+ * answer, because a fault could distort what their polls find.
+ */
 const isOnlyLoopback = new Map<string, boolean>()
 
 /**
@@ -47,26 +50,27 @@ export async function forwardLoopback(
   const api = new URL(apiTargetOf(client).url)
   const wanted = endpointPorts.flatMap(name => ports[name] ?? [])
   if (client.speaks && api.hostname === host) wanted.push(Number(api.port))
-  /** This counts how often each port was seen on loopback alone. */
-  const looks = new Map(wanted.flatMap(port => (isOnlyLoopback.get(`${host}:${port}`) === false ? [] : [[port, 0]])))
-  for (const startEndsAt = Date.now() + client.startTimeoutMs; looks.size > 0; ) {
-    await pause(Date.now() < startEndsAt ? LOOK_EVERY_MS.atFirst : LOOK_EVERY_MS.later, signal)
+  /** Has the ports that are still undecided, each with the number of polls that found it only on loopback. */
+  const pending = new Map(wanted.flatMap(port => (isOnlyLoopback.get(`${host}:${port}`) === false ? [] : [[port, 0]])))
+  for (const startEndsAt = Date.now() + client.startTimeoutMs; pending.size > 0; ) {
+    await pause(Date.now() < startEndsAt ? POLL_EVERY_MS.atFirst : POLL_EVERY_MS.later, signal)
     await node.untilRunning?.()
     if (signal.aborted) return
     const listeners = readSockets(node, 'tcp').filter(({ state }) => state === 'listening')
-    for (const [port, count] of looks) {
+    for (const [port, count] of pending) {
       const hosts = listeners.flatMap(({ localHost, localPort }) => (localPort === port ? localHost : []))
       const [firstHost] = hosts
       if (firstHost === undefined) continue
-      // An entrypoint is read on loopback, and may listen only at the address of its container.
-      const isHidden = hosts.every(each =>
+      // With an `entrypoint` the case is reversed: the observer connects to loopback, and the client may have bound
+      // only the address of its container.
+      const needsForwarding = hosts.every(each =>
         entrypoint ? ![host, '0.0.0.0'].includes(each) : LOOPBACK_HOSTS.includes(each),
       )
-      looks.set(port, count + 1)
-      if (isHidden && count < SETTLING_LOOKS && !isOnlyLoopback.has(`${host}:${port}`)) continue
-      looks.delete(port)
-      isOnlyLoopback.set(`${host}:${port}`, isHidden)
-      if (isHidden) forward(port, firstHost.replace(/[[\]]/g, ''))
+      pending.set(port, count + 1)
+      if (needsForwarding && count < SETTLING_POLLS && !isOnlyLoopback.has(`${host}:${port}`)) continue
+      pending.delete(port)
+      isOnlyLoopback.set(`${host}:${port}`, needsForwarding)
+      if (needsForwarding) forward(port, firstHost.replace(/[[\]]/g, ''))
     }
   }
 
@@ -74,7 +78,7 @@ export async function forwardLoopback(
     if (inPod || entrypoint)
       return void forwardConnections(createServer().listen({ host, port, signal }), { host: to, port })
     const command = [...ownNode(), '--eval', FORWARDER, host, String(port), to]
-    // If the forwarder fails, the node is silent, and the explanation of that says where the client listens.
+    // The error is ignored: the node then does not answer, and the report of that says where the client listens.
     const child = node.spawn(command, { env: exemptFromFaults, hasInput: true }).on('error', () => {})
     signal.addEventListener('abort', () => required(child.stdin, 'the input of the forwarder').destroy())
   }

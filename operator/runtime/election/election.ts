@@ -1,7 +1,8 @@
-import { microTime } from '../resource.ts'
 // Leader election on a Lease, as a state machine without I/O and without a clock. The scheme is that of client-go: the
 // holder renews the lease, and other processes take it when they have seen no renewal for its duration, by their own
 // clocks. Clocks of different machines are never compared. Times are monotonic milliseconds of this process.
+
+import { microTime } from '../resource.ts'
 
 export interface ElectionTimes {
   /** How long other processes wait after the last renewal they saw. */

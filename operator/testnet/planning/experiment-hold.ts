@@ -1,5 +1,5 @@
-// Keeps a testnet unchanged while an experiment runs on it: the operator works with the spec for which the run was planned,
-// and reports the changes that wait. Pure.
+// Keeps a testnet unchanged while an experiment runs on it: the operator works with the spec for which the run was
+// planned, and reports the changes that wait. Pure.
 import type { Testnet } from '../../../api/testnet/testnet.ts'
 import { RecentMap } from '../../../foundation/bounded-map.ts'
 import { tryParseJson } from '../../../foundation/json/json.ts'
@@ -16,7 +16,8 @@ type Spec = Testnet['spec']
 /** The condition `Provisioned` has this reason while changes wait. */
 export const EXPERIMENT_RUNNING = 'ExperimentRunning'
 /** This many held specs are cached, because a blueprint is cached by the identity of its spec. */
-const MAX_REMEMBERED = 256
+const MAX_CACHED = 256
+/** The digests of this many specs are remembered, over all Testnets. */
 const MAX_SEEN = 4_096
 
 const digests = new WeakMap<Spec, string>()
@@ -25,14 +26,19 @@ export const specDigest = (spec: Spec): string =>
   digests.getOrInsertComputed(spec, () => digest({ ...spec, ttl: undefined }))
 
 interface HeldSpec {
+  /** The spec that the Testnet has now. */
   readonly wanted: Spec
+  /** The spec for which the run was planned, as JSON. It is empty if the plan does not have it. */
   readonly planned: string
+  /** The spec that the operator applies while the experiment runs. */
   readonly spec: Spec
+  /** Describes each change that waits for the end of the experiment. */
   readonly changes: readonly string[]
 }
 
+/** Chooses the spec that the operator applies to each Testnet: the current one, or the one that an experiment holds. */
 export class HeldSpecs {
-  readonly #known = new RecentMap<string, HeldSpec>(MAX_REMEMBERED)
+  readonly #cache = new RecentMap<string, HeldSpec>(MAX_CACHED)
   /** The specs that Testnets have really had, by uid and digest. */
   readonly #seen = new RecentMap<string, true>(MAX_SEEN)
 
@@ -57,18 +63,18 @@ export class HeldSpecs {
   #specOf(testnet: ValidTestnet, planned = ''): Pick<HeldSpec, 'spec' | 'changes'> {
     const { uid = '' } = testnet.metadata
     const wanted = testnet.spec
-    const known = this.#known.get(uid)
-    if (known?.wanted === wanted && known.planned === planned) return known
+    const cached = this.#cache.get(uid)
+    if (cached?.wanted === wanted && cached.planned === planned) return cached
     const before = checkStored({ ...testnet, spec: tryParseJson(planned) }).valid?.spec
     // Only a spec that the Testnet has really had is trusted. The plan is in the experiment's status, whose author may
     // not be allowed to change the Testnet.
     const wasReal = (spec: Spec) =>
       this.#seen.get(`${uid} ${specDigest(spec)}`) || testnet.status?.specDigest === specDigest(spec)
-    // The end of a testnet is never held back.
+    // A new `ttl` applies immediately, even during an experiment.
     const kept = before && wasReal(before) && { ...before, ttl: wanted.ttl }
     const changes = kept ? changesBetween(kept, wanted) : []
     const held = { wanted, planned, spec: kept && changes.length > 0 ? kept : wanted, changes }
-    this.#known.set(uid, held)
+    this.#cache.set(uid, held)
     return held
   }
 }
