@@ -26,8 +26,8 @@ export interface Terminal {
 
 export function processTerminal(): Terminal {
   const { stdout, stderr, env } = process
-  // A reader that closes the pipe early (`| head`) and a closed terminal are not errors. SIGTERM lets the command end in
-  // order, so that a testnet does not lose its supervisor.
+  // A reader that closes the pipe early (`| head`) and a closed terminal are not errors. SIGTERM lets the command end
+  // in order, so that a testnet does not lose its supervisor.
   let gone = false
   stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE' && error.code !== 'EIO') process.exit(3)

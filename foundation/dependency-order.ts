@@ -1,6 +1,7 @@
 /**
  * Sorts names topologically. In `order`, each name comes after the names that it needs, and otherwise keeps its place.
- * A needed name that is not a key of `needs` is ignored. If there are cycles, `cycle` lists the first, as in `['a', 'b', 'a']`.
+ * A needed name that is not a key of `needs` is ignored. If there are cycles, `cycle` lists the first, as
+ * in `['a', 'b', 'a']`.
  */
 export function dependencyOrder(needs: ReadonlyMap<string, readonly string[]>) {
   const order = new Set<string>()

@@ -32,8 +32,9 @@ export async function exclusively<T>(path: string, withinMs: number, work: () =>
 }
 
 /**
- * Creates a folder once for this machine. `fill` gets the path of a folder that does not exist yet, which becomes `folder` when
- * it is complete. Resolves with undefined if the folder exists afterwards, and otherwise with the reason for the failure.
+ * Creates a folder once for this machine. `fill` gets the path of a folder that does not exist yet, which becomes
+ * `folder` when it is complete. Resolves with undefined if the folder exists afterwards, and otherwise with the reason
+ * for the failure.
  */
 export async function createOnce(
   folder: string,

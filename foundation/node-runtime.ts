@@ -9,8 +9,8 @@ import { platformFolder, platformPackage } from './package-folder.ts'
 const RUNTIME_MAJOR = 26
 
 /**
- * Returns the path of a Node that Trellis can run on. That is the running one if it is new enough, and otherwise that of the
- * platform's package or of a clone. @throws Error with the reason and the fix
+ * Returns the path of a Node that Trellis can run on. That is the running one if it is new enough, and otherwise that
+ * of the platform's package or of a clone. @throws Error with the reason and the fix
  */
 export function findRuntime(version: string = process.versions.node, folder?: string): string {
   if (Number.parseInt(version, 10) >= RUNTIME_MAJOR) return process.execPath
@@ -24,7 +24,10 @@ export function findRuntime(version: string = process.versions.node, folder?: st
   )
 }
 
-/** Returns why this Node does not start, or undefined if it does. ENOENT means that glibc's loader is missing, as on Alpine. */
+/**
+ * Returns why this Node does not start, or undefined if it does. ENOENT means that glibc's loader is missing, as
+ * on Alpine.
+ */
 function whyNotRunnable(node: string): string | undefined {
   const { status, error, stderr } = spawnSync(node, ['--version'], {
     env: { ...process.env, NODE_OPTIONS: '' },

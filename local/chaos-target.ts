@@ -79,7 +79,9 @@ export async function chaosTarget(folder: string, record: TestnetRecord, experim
   return { target, ...(note && { note }) }
 }
 
-/** Returns the facts with absolute paths in the command that schedules a halt. A container finds its scripts by itself. */
+/**
+ * Returns the facts with absolute paths in the command that schedules a halt. A container finds its scripts by itself.
+ */
 function withScriptsBeside(file: string, facts: TestnetFacts): TestnetFacts {
   const { releases } = facts
   const command = releases?.halt?.command?.map(word => absoluteWord(word, file))

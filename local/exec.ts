@@ -29,8 +29,8 @@ export "$mark"
 exec "$@" 3<&-`
 
 /**
- * Returns the `Exec` of this machine. With `keepsDaemons`, a command that ends by itself may leave processes that do not use its
- * output, such as a node that it has started.
+ * Returns the `Exec` of this machine. With `keepsDaemons`, a command that ends by itself may leave processes that do
+ * not use its output, such as a node that it has started.
  */
 export const execHere =
   (inherited: NodeJS.ProcessEnv, keepsDaemons = false): Exec =>

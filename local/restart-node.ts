@@ -47,7 +47,10 @@ export async function restartNode(
   await awaitReady(testnet, node, signal)
 }
 
-/** Resolves when a node that was started again is ready. @throws LocalError with the reason why it does not get ready */
+/**
+ * Resolves when a node that was started again is ready.
+ * @throws LocalError with the reason why it does not get ready
+ */
 export async function awaitReady(
   { folder, name, record }: LocalTestnet,
   node: string,

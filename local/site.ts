@@ -19,7 +19,10 @@ import { Sidecars } from './supervisor/sidecars.ts'
 export interface NodeSite {
   /** Prepares all that the nodes need. @throws LocalError */
   open(signal: AbortSignal): Promise<void>
-  /** Returns the text of a small file in a container, after `open`. @throws the engine's error, also if it is missing */
+  /**
+   * Returns the text of a small file in a container, after `open`.
+   * @throws the engine's error, also if it is missing
+   */
   readFile?(containerId: string, path: string): Promise<string>
   /** Takes over the identities that listed or selected nodes have reported after `open`. */
   identified?(expanded: ExpandedTestnet): Promise<void>

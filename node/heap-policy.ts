@@ -1,5 +1,6 @@
-// Keeps V8's heap small while the node has little to do, and lets it grow during a sync or under load. V8 alone sizes the heap
-// for the start of the process: 20 MiB more for each node. A heap that always stays small slows a sync by 15 %.
+// Keeps V8's heap small while the node has little to do, and lets it grow during a sync or under load. V8 alone sizes
+// the heap for the start of the process: 20 MiB more for each node. A heap that always stays small slows a sync by
+// 15 %.
 import { performance } from 'node:perf_hooks'
 import { setFlagsFromString } from 'node:v8'
 
@@ -17,13 +18,18 @@ const TRANSACTION_MS = 1
  */
 const STARTED_AFTER_MS = 15_000
 
-/** Node cuts small buffers out of slabs, and one buffer that lives long, such as a hash, keeps its whole slab in memory. */
+/**
+ * Node cuts small buffers out of slabs, and one buffer that lives long, such as a hash, keeps its whole slab in memory.
+ */
 const settings = {
   calm: { flags: '--semi-space-growth-factor=1 --heap-growing-percent=60', slabBytes: 8_192 },
   busy: { flags: '--semi-space-growth-factor=2 --heap-growing-percent=100', slabBytes: Buffer.poolSize },
 }
 
-/** Node has compiled code for its own modules, but V8 refuses it once a flag has changed. So these are loaded before that. */
+/**
+ * Node has compiled code for its own modules, but V8 refuses it once a flag has changed. So these are loaded
+ * before that.
+ */
 const builtInModules = [
   'assert',
   'cluster',
@@ -52,8 +58,8 @@ export function nextWorkload(last: NodeWorkload, workMs: number): NodeWorkload {
 }
 
 /**
- * Starts the policy, and returns a function that counts imported transactions. Best called before other code is loaded, which would
- * grow the heap. V8 ignores a growth factor of 1 on the command line.
+ * Starts the policy, and returns a function that counts imported transactions. Best called before other code is loaded,
+ * which would grow the heap. V8 ignores a growth factor of 1 on the command line.
  */
 export function adaptHeapToWorkload(): (transactions: number) => void {
   let imported = 0

@@ -197,7 +197,8 @@ export class Ledger {
     const { chain, store, pool } = this
     return this.importer.exclusive(async () => {
       if (!extendsChain(chain, hashes)) return false
-      // The checkpoint may be on another branch than the blocks that are not final. Its nonces show which transactions it lacks.
+      // The checkpoint may be on another branch than the blocks that are not final. Its nonces show which transactions
+      // it lacks.
       const unsettled: SignedTransaction[] = []
       for (const { hash } of chain.recent(chain.head.height - chain.finalized.height).toReversed())
         unsettled.push(...(await revertedWith(store, hash, chain.domain)))

@@ -1,5 +1,6 @@
 // One node: opens its store, creates the ledger and the network, serves HTTP, and closes them in order.
-// When its disk fails, it leaves the network, and opens the store, a ledger and a network again as soon as it can (ADR 4).
+// When its disk fails, it leaves the network, and opens the store, a ledger and a network again as soon as it can
+// (ADR 4).
 
 import { Router } from 'express'
 import type { NodeConfig, Roster } from '../api/configs/node-config.ts'

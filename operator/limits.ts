@@ -1,5 +1,5 @@
-// What a Testnet may ask of the cluster. The operator makes its objects with more rights than most authors have, so it allows only
-// what the chart's value `limits` lists (SECURITY.md).
+// What a Testnet may ask of the cluster. The operator makes its objects with more rights than most authors have, so it
+// allows only what the chart's value `limits` lists (SECURITY.md).
 import { BlockList, isIP } from 'node:net'
 import { z } from 'zod'
 import type { Expose } from '../api/cluster/expose.ts'

@@ -1,6 +1,6 @@
-// The operator process: `node main.ts --config FILE`. Credentials are those of its pod, or of KUBECONFIG when that is set.
-// Logs JSON lines on stdout. Exit codes: 0 after SIGTERM or SIGINT, 1 when another process leads now or on a defect, 3 when
-// the configuration or the environment is invalid.
+// The operator process: `node main.ts --config FILE`. Credentials are those of its pod, or of KUBECONFIG when that is
+// set. Logs JSON lines on stdout. Exit codes: 0 after SIGTERM or SIGINT, 1 when another process leads now or on a
+// defect, 3 when the configuration or the environment is invalid.
 import { randomBytes } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { hostname } from 'node:os'

@@ -32,7 +32,9 @@ function describe(others: readonly Reporter[], own: string): string {
 
 const namesOf = (all: readonly Reporter[]): string => listed(all.map(({ name }) => name))
 
-/** Returns the nodes whose program, sidecar or observer is of another build than `own`, or undefined if there are none. */
+/**
+ * Returns the nodes whose program, sidecar or observer is of another build than `own`, or undefined if there are none.
+ */
 export function nodesOfOtherBuilds(
   { name, namespace = '' }: { readonly name: string; readonly namespace?: string | undefined },
   spec: Testnet['spec'],

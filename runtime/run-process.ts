@@ -29,7 +29,10 @@ interface Runnable<R extends Roster> {
 
 export interface ProcessParts<Config extends Roster, R extends Roster> {
   readonly schema: z.ZodType<Config>
-  /** Completes the configuration of a pod with a client, which has the field `members` (testnet/configs/client-launch.ts). */
+  /**
+   * Completes the configuration of a pod with a client, which has the field
+   * `members` (testnet/configs/client-launch.ts).
+   */
   readonly complete?: (merged: ConfigLayer) => Promise<ConfigLayer>
   /** The part of the configuration that is read again while the process runs. */
   readonly roster: z.ZodType<R>

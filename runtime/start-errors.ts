@@ -1,5 +1,5 @@
-// Recognises errors of the configuration and of the machine. They end the node with exit code 3 and one sentence instead of
-// a stack trace.
+// Recognises errors of the configuration and of the machine. They end the node with exit code 3 and one sentence
+// instead of a stack trace.
 import { CannotRunError } from '../foundation/cannot-run-error.ts'
 import type { Log } from './observe/log.ts'
 

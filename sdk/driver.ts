@@ -89,7 +89,9 @@ export interface Driver {
    */
   logs(request: LogRequest, onLines: OnLines, signal: AbortSignal): Promise<readonly string[]>
 
-  /** Returns the key (`testnetKeyOf`) of the named testnet or of the only one; undefined when there are none or several. */
+  /**
+   * Returns the key (`testnetKeyOf`) of the named testnet or of the only one; undefined when there are none or several.
+   */
   choose(name: string | undefined): Promise<string | undefined>
   /** Follows testnets live. This and the members below name testnets by their keys. */
   feed(emit: OnFeed): Feed

@@ -189,14 +189,19 @@ function unfitError({ metadata, spec }: ChaosExperiment, misfits: readonly Misfi
   return new UnfitError(metadata.name, listed(names), [...new Set(reasons)].join('; '), fix)
 }
 
-/** Returns all reasons why a portable experiment with this plan does not fit. A fault with a warning would prove nothing. */
+/**
+ * Returns all reasons why a portable experiment with this plan does not fit. A fault with a warning would
+ * prove nothing.
+ */
 function findUnfitReasons({ warnings }: ExperimentPlan, beyondPromises: string | undefined): string[] {
   const obstacles = warnings.filter(({ fatal }) => fatal).map(withoutAdvice)
   const doubts = warnings.filter(({ fatal, fault }) => !fatal && fault !== undefined).map(withoutAdvice)
   return obstacles.concat(beyondPromises ?? [], doubts)
 }
 
-/** Returns what a run of the `written` experiment does to one of its testnets, and why a portable one does not fit it. */
+/**
+ * Returns what a run of the `written` experiment does to one of its testnets, and why a portable one does not fit it.
+ */
 function planPart(
   written: ChaosExperiment,
   part: ExperimentPart,

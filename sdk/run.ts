@@ -16,7 +16,10 @@ export interface RunResult extends KeptEvidence, Pick<Recording, 'whyNoRecord'> 
   readonly seconds: number
 }
 
-/** The result of a run that has just ended. It has no secrets. Its functions work as long as the testnet and the driver exist. */
+/**
+ * The result of a run that has just ended. It has no secrets. Its functions work as long as the testnet and the
+ * driver exist.
+ */
 export interface EndedRun extends RunResult {
   /** Returns the log lines of all nodes, even if `logs` is absent. */
   readLogs(): Promise<readonly LogLine[]>

@@ -1,4 +1,5 @@
-// The loop of a soak test: one ordinary run after the other on one testnet, until the time is over or one fails (ADR 33).
+// The loop of a soak test: one ordinary run after the other on one testnet, until the time is over or one fails
+// (ADR 33).
 
 import { join, relative } from 'node:path'
 import type { Verdict } from '../api/results/verdict.ts'

@@ -1,5 +1,6 @@
-// Virtual time. Every event belongs to a process of the simulation: a node since its last start, the kernel of its host, or the
-// runner of the experiment. What an event causes (timers, microtasks, random numbers) belongs to the same process.
+// Virtual time. Every event belongs to a process of the simulation: a node since its last start, the kernel of its
+// host, or the runner of the experiment. What an event causes (timers, microtasks, random numbers) belongs to the
+// same process.
 import { required } from '../foundation/required.ts'
 import { EventQueue } from './event-queue.ts'
 
@@ -173,8 +174,8 @@ function wakeWhenFree(process: SimulatedProcess): void {
 }
 
 /**
- * Runs events in the order of their times, until `isOver`. All microtasks of an event run before the next one. Rejects with
- * what an event throws, and when no event is left.
+ * Runs events in the order of their times, until `isOver`. All microtasks of an event run before the next one. Rejects
+ * with what an event throws, and when no event is left.
  */
 export function play(isOver: () => boolean): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>()

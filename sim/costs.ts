@@ -1,6 +1,6 @@
 /**
- * CPU time of a simulated node's work in milliseconds, rounded from profiles of real nodes. The table is fixed, because measured
- * times would differ from run to run.
+ * CPU time of a simulated node's work in milliseconds, rounded from profiles of real nodes. The table is fixed, because
+ * measured times would differ from run to run.
  */
 export const costMs = {
   /** Verifying one signature, and decoding, hashing and executing what it signs. */
@@ -15,5 +15,8 @@ export const costMs = {
 
 export const messageCostMs = (bytes: number): number => costMs.message + (costMs.kibibyte * bytes) / 1_024
 
-/** The time of a packet from one host to another. Nodes add the delays of the testnet's links themselves, as in real runs. */
+/**
+ * The time of a packet from one host to another. Nodes add the delays of the testnet's links themselves, as in
+ * real runs.
+ */
 export const WIRE_MS = 1

@@ -1,4 +1,5 @@
-// The files of all hosts, and what a power loss or damage does to them. Creating, renaming and removing a file count as synced.
+// The files of all hosts, and what a power loss or damage does to them. Creating, renaming and removing a file count
+// as synced.
 import { matchesGlob, relative, sep } from 'node:path'
 import { damagedOffset, type FileLoss, type LostData, MAX_NAMED_FILES } from '../api/control/host-faults.ts'
 import { runMap } from './run-map.ts'

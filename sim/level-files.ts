@@ -1,4 +1,5 @@
-// The files of a simulated LevelDB. They lose and keep data as the real ones do, but their records are objects instead of bytes.
+// The files of a simulated LevelDB. They lose and keep data as the real ones do, but their records are objects instead
+// of bytes.
 import { required } from '../foundation/required.ts'
 import { type SimulatedFile, survivingBytes, TextFile } from './disk.ts'
 

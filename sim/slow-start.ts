@@ -44,7 +44,9 @@ export class SlowStart {
     return flights
   }
 
-  /** The window grows only as far as it is used, and halves for each retransmission time-out without traffic (RFC 2861). */
+  /**
+   * The window grows only as far as it is used, and halves for each retransmission time-out without traffic (RFC 2861).
+   */
   #beginRound(at: number): void {
     const grown = Math.min(MAX_WINDOW_BYTES, Math.max(this.#windowBytes, 2 * this.#sentInRound))
     const timeouts = Math.floor((at - this.#lastAt) / (this.#roundTripMs + RETRANSMISSION_TIMEOUT_MS))

@@ -1,4 +1,5 @@
-// Describes attached nodes, which somebody else has started. Their identities come from the Testnet's file and not from its seed. Pure.
+// Describes attached nodes, which somebody else has started. Their identities come from the Testnet's file and not from
+// its seed. Pure.
 
 import { type ListedNode, listedNodeValues } from '../api/testnet/attached.ts'
 import { isProducer } from '../api/testnet/roles.ts'
@@ -12,7 +13,8 @@ export function attachedFields(group: TestnetGroup, node: ListedNode, groupWeigh
   return {
     peerId,
     ...(isProducer(group) && { validator: validator.replace(/^0x/, ''), weight }),
-    // The node is not a validator yet, so the file has no validator id for it. Its peer id must be the name that the set will use.
+    // The node is not a validator yet, so the file has no validator id for it. Its peer id must be the name that the
+    // set will use.
     ...(canJoin && !isProducer(group) && { validator: peerId.replace(/^0x/, '') }),
     attached: {
       url,

@@ -70,7 +70,8 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
     isIn.account(() => derive(seed, `load/${name}/0`).publicKey),
   )
   const sending = new Set(senders.map(({ name }) => name))
-  // Clients take the address in our genesis as their private key, so that their genesis follows from ours whichever nodes are left.
+  // Clients take the address in our genesis as their private key, so that their genesis follows from ours whichever
+  // nodes are left.
   const loadKey = (name: string, index: number): string =>
     derive(seed, `load/${name}/${index}`)[runsClients(spec) ? 'publicKey' : 'seed']
 
@@ -128,7 +129,8 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
   const nodes = withDifferences(uniform, spec)
 
   const runAccounts = Array.from({ length: FUNDED_RUN_ACCOUNTS }, (_, index): FundedAccount => {
-    // These accounts were once called canaries. To rename the purpose would change the genesis of every existing testnet.
+    // These accounts were once called canaries. To rename the purpose would change the genesis of every
+    // existing testnet.
     const { seed: key, publicKey } = derive(seed, `canary/${index}`)
     return { seed: key, address: publicKey }
   })
@@ -175,7 +177,10 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
   }
 }
 
-/** Returns the client that a group's nodes run, with its settings. Built-in nodes have one only if they drive an execution client. */
+/**
+ * Returns the client that a group's nodes run, with its settings. Built-in nodes have one only if they drive an
+ * execution client.
+ */
 export function clientOf(
   { spec }: Pick<Testnet, 'spec'>,
   group: ProcessGroup,
@@ -188,7 +193,10 @@ export function clientOf(
   return { client: withExec(name === 'exec' ? anyProgram(settings) : clients[name], settings.exec), settings }
 }
 
-/** Returns the fixed peers of each node, or undefined if nodes discover their peers. Light nodes relay no blocks, so the topology connects only the others. */
+/**
+ * Returns the fixed peers of each node, or undefined if nodes discover their peers. Light nodes relay no blocks, so the
+ * topology connects only the others.
+ */
 function staticPeersOf(
   all: readonly Member[],
   spec: Testnet['spec'],
@@ -211,8 +219,9 @@ function staticPeersOf(
 }
 
 /**
- * Returns lookups for the weight of a validator and for whether an account is funded. If the testnet already has a genesis, that
- * decides. Otherwise every node gets what the spec asks for. Keys are passed as functions, because they are costly to derive.
+ * Returns lookups for the weight of a validator and for whether an account is funded. If the testnet already has a
+ * genesis, that decides. Otherwise every node gets what the spec asks for. Keys are passed as functions, because they
+ * are costly to derive.
  */
 function membership(genesis: Genesis | undefined) {
   const weights = genesis && new Map(genesis.validators.map(({ publicKey, weight }) => [publicKey, weight]))
@@ -223,7 +232,9 @@ function membership(genesis: Genesis | undefined) {
   }
 }
 
-/** Returns the bootstrap nodes without the node itself. All nodes of other roles get the same array, which saves memory. */
+/**
+ * Returns the bootstrap nodes without the node itself. All nodes of other roles get the same array, which saves memory.
+ */
 const without = (bootstrap: readonly string[], name: string, role: Role): readonly string[] =>
   role === 'bootstrap' ? bootstrap.filter(other => other !== name) : bootstrap
 
@@ -256,7 +267,10 @@ export function placements(testnet: Testnet): (SelectableNode & { role: Role })[
   }))
 }
 
-/** Returns the release with which a node begins a run, as a field; nothing if neither its group nor an earlier run has chosen one. */
+/**
+ * Returns the release with which a node begins a run, as a field; nothing if neither its group nor an earlier run has
+ * chosen one.
+ */
 function releaseField(testnet: Testnet, node: string, group: TestnetGroup) {
   const release = testnet[keptReleases]?.get(node) ?? group.release
   return release && { release }
@@ -304,7 +318,10 @@ function membersOf(group: TestnetGroup, below: Settings, regions: readonly strin
   })
 }
 
-/** Returns the nodes that send the load, which are those with the role `load`. A testnet of clients needs no such group: its ordinary nodes then share the load. */
+/**
+ * Returns the nodes that send the load, which are those with the role `load`. A testnet of clients needs no such group:
+ * its ordinary nodes then share the load.
+ */
 function loadSenders(members: readonly Member[], spec: Testnet['spec']): Member[] {
   const chosen = members.filter(({ group }) => group.role === 'load')
   if (chosen.length > 0 || !spec.load || !runsClients(spec)) return chosen

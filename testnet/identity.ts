@@ -1,4 +1,5 @@
-// Derives identities from a testnet's seed, so that they are known before any node exists and are the same on every machine.
+// Derives identities from a testnet's seed, so that they are known before any node exists and are the same on
+// every machine.
 
 import { publicKeyFromRaw } from '@libp2p/crypto/keys'
 import { peerIdFromPublicKey } from '@libp2p/peer-id'
@@ -11,18 +12,27 @@ import { signingKey } from '../foundation/secrets/ed25519.ts'
 /** Changing it changes every identity of every testnet. */
 const SALT = utf8ToBytes('trellis.dev/v1alpha1')
 const KEY_BYTES = 32
-/** This bounds the cache to about 20 MB. A testnet of 5,000 nodes with 4,096 miners has 9,200 identities, and the accounts of its load nodes. */
+/**
+ * This bounds the cache to about 20 MB. A testnet of 5,000 nodes with 4,096 miners has 9,200 identities, and the
+ * accounts of its load nodes.
+ */
 const MAX_IDENTITIES = 50_000
 
 /** The purpose and the owner of a key. */
 export type Purpose = `network/${string}` | `validator/${string}` | `load/${string}/${number}` | `canary/${number}`
 
-/** Returns the seed of an ed25519 key as 64 lowercase hex digits. It uses HKDF with SHA-256 (RFC 5869), with the purpose as its `info`. */
+/**
+ * Returns the seed of an ed25519 key as 64 lowercase hex digits. It uses HKDF with SHA-256 (RFC 5869), with the purpose
+ * as its `info`.
+ */
 function keySeed(testnetSeed: string, purpose: Purpose): string {
   return bytesToHex(hkdf(sha256, utf8ToBytes(testnetSeed), SALT, utf8ToBytes(purpose), KEY_BYTES))
 }
 
-/** Returns the public key of an ed25519 seed (RFC 8032), both as 64 lowercase hex digits. It is also the address of an account. */
+/**
+ * Returns the public key of an ed25519 seed (RFC 8032), both as 64 lowercase hex digits. It is also the address of
+ * an account.
+ */
 export function publicKey(seed: string): string {
   return bytesToHex(signingKey(seed).publicKey)
 }

@@ -1,4 +1,5 @@
-// Which of our programs runs the nodes of a testnet, and with which settings of Node.js. The same on one machine and in pods.
+// Which of our programs runs the nodes of a testnet, and with which settings of Node.js. The same on one machine and
+// in pods.
 import { protocolOf, type Testnet } from '../api/testnet/testnet.ts'
 
 /** Node.js flags for a node process. Its young generation has 2 x 2 MiB until node/heap-policy.ts lets it grow. */
@@ -16,7 +17,10 @@ export interface ProgramSpec extends Pick<Testnet['spec'], 'load'> {
 /** A service has the sidecar of any program, whatever the nodes run. */
 export const SERVICE_PROGRAM: ProgramSpec = { chain: { protocol: 'exec' } }
 
-/** Returns the Node.js flags for the processes of a testnet. Under load a sidecar gets a larger heap, because with the small one it spent a quarter of its time on garbage collection. */
+/**
+ * Returns the Node.js flags for the processes of a testnet. Under load a sidecar gets a larger heap, because with the
+ * small one it spent a quarter of its time on garbage collection.
+ */
 export const flagsOf = (spec: ProgramSpec | undefined): readonly string[] =>
   spec && bundleOf(spec) === 'sidecar' && !spec.load ? sidecarFlags : nodeFlags
 
@@ -25,5 +29,8 @@ export function bundleOf(spec: ProgramSpec): 'node' | 'sidecar' | 'execution' {
   return spec.chain.execution ? 'execution' : 'node'
 }
 
-/** Returns the variable that makes native packages load their builds for glibc. In an Alpine image, such as geth's, they would look for musl. */
+/**
+ * Returns the variable that makes native packages load their builds for glibc. In an Alpine image, such as geth's, they
+ * would look for musl.
+ */
 export const libcEnvironment = ({ chain }: ProgramSpec) => chain.execution && { LIBC: 'glibc' }

@@ -1,4 +1,5 @@
-// Decides whether a Testnet can continue the data of an earlier one, which was either kept after `down` or saved into a file. Pure.
+// Decides whether a Testnet can continue the data of an earlier one, which was either kept after `down` or saved into a
+// file. Pure.
 
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
@@ -11,13 +12,22 @@ import { clientPorts, sidecarConfigs } from './configs/sidecar-config.ts'
 import { expand } from './expand.ts'
 import type { ExpandedTestnet } from './spec.ts'
 
-/** The hash of the content of `chain.cosmos.genesisFile`. It is absent when the file is gone, because only a new chain needs it. */
+/**
+ * The hash of the content of `chain.cosmos.genesisFile`. It is absent when the file is gone, because only a new chain
+ * needs it.
+ */
 export const GENESIS_FILE_ANNOTATION = 'trellis.dev/genesis-file'
 
-/** Maps the phrase that an error uses for a part of the chain to its value. A part that either testnet lacks is not compared. */
+/**
+ * Maps the phrase that an error uses for a part of the chain to its value. A part that either testnet lacks is
+ * not compared.
+ */
 type ChainParts = ReadonlyMap<string, unknown>
 
-/** Returns what differs between the two chains, as in `the seed, the validators`, or undefined if the data of one fit the other. */
+/**
+ * Returns what differs between the two chains, as in `the seed, the validators`, or undefined if the data of one fit
+ * the other.
+ */
 export function chainDifference(testnet: Testnet, earlier: Testnet): string | undefined {
   const own = chainOf(testnet)
   const other = chainOf(earlier)
@@ -31,7 +41,10 @@ export function chainDifference(testnet: Testnet, earlier: Testnet): string | un
   return all.length > 0 ? listed(all) : undefined
 }
 
-/** `fixed` must be equal. `inputs` only explain why `genesis` differs, because not every client has all of them in its genesis. */
+/**
+ * `fixed` must be equal. `inputs` only explain why `genesis` differs, because not every client has all of them in
+ * its genesis.
+ */
 function chainOf(testnet: Testnet): { genesis: string; fixed: ChainParts; inputs: ChainParts } {
   const expanded = expand(testnet)
   const { genesis, protocol, nodes, seed } = expanded
@@ -61,7 +74,9 @@ function chainOf(testnet: Testnet): { genesis: string; fixed: ChainParts; inputs
   }
 }
 
-/** Returns the hashes of the genesis that the presets write. No genesis has an address or a path in it, so any will do. */
+/**
+ * Returns the hashes of the genesis that the presets write. No genesis has an address or a path in it, so any will do.
+ */
 function genesisOfClients(expanded: ExpandedTestnet): string[] {
   if (expanded.protocol === 'trellis') return []
   const portsOf = clientPorts(expanded, true)

@@ -12,7 +12,10 @@ import { secondsText } from '../foundation/text/format.ts'
 
 const MAX_NAME_CHARS = 63
 
-/** A container, service or pod that a selection has matched. If it already has a `name`, it keeps that name and its place in the order. */
+/**
+ * A container, service or pod that a selection has matched. If it already has a `name`, it keeps that name and its
+ * place in the order.
+ */
 export type SelectedSource = Partial<Omit<ListedNode, 'url'>> & {
   readonly source: string
   /** How long its owner lets it shut down. */
@@ -40,7 +43,10 @@ export function nodeNameFor(source: string, taken: ReadonlySet<string> = new Set
   }
 }
 
-/** Gives a group without a `stopTimeout` the grace period of its containers, so that Trellis kills no node sooner than its owner would. */
+/**
+ * Gives a group without a `stopTimeout` the grace period of its containers, so that Trellis kills no node sooner than
+ * its owner would.
+ */
 function withGracePeriod(group: TestnetGroup, graceMs: number): TestnetGroup {
   const { client } = group
   if (!client?.exec || client.exec.stopTimeout || graceMs <= USUAL_STOP_TIMEOUT_MS) return group
@@ -49,8 +55,8 @@ function withGracePeriod(group: TestnetGroup, graceMs: number): TestnetGroup {
 }
 
 /**
- * Returns the testnet with `nodes` and `count`, or the rules that it then breaks. `found` has the matches by the name of
- * their group. The host of a node's URL is only its name: each world has its own way to the port.
+ * Returns the testnet with `nodes` and `count`, or the rules that it then breaks. `found` has the matches by the name
+ * of their group. The host of a node's URL is only its name: each world has its own way to the port.
  */
 export function withSelected(
   testnet: Testnet,

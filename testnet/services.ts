@@ -1,5 +1,5 @@
-// A service, such as an indexer, is started by the same code as a node. This file presents it to that code as a client in a group
-// of its own, which is not among the groups of the chain. Pure.
+// A service, such as an indexer, is started by the same code as a node. This file presents it to that code as a client
+// in a group of its own, which is not among the groups of the chain. Pure.
 
 import { mergeResources, type Resources } from '../api/cluster/pod-settings.ts'
 import { bridgeService } from '../api/testnet/bridge.ts'
@@ -25,7 +25,10 @@ export interface NodesAndServices {
 /** Returns all that runs in a testnet: its nodes, and then its services. */
 export const processesIn = ({ nodes, services = [] }: NodesAndServices): ProcessSpec[] => [...nodes, ...services]
 
-/** Returns the services of a testnet. One of a Compose project keeps its own command, and unless it is a relayer may talk to any node. */
+/**
+ * Returns the services of a testnet. One of a Compose project keeps its own command, and unless it is a relayer may
+ * talk to any node.
+ */
 export function serviceSettingsOf({ services = [], compose, groups }: Testnet['spec']): ServiceSpec['settings'][] {
   const all = groups.flatMap(({ nodes = [] }) => nodes.map(({ name }) => name))
   return (
@@ -100,7 +103,10 @@ export const usedPorts = (testnet: NodesAndServices, service: ServiceSpec) =>
     })),
   )
 
-/** Returns the spec with an idle service for each bridge that has commands. Only a cluster has those, and no run selects or judges them. */
+/**
+ * Returns the spec with an idle service for each bridge that has commands. Only a cluster has those, and no run selects
+ * or judges them.
+ */
 export function withBridgeServices(spec: Testnet['spec']): Testnet['spec'] {
   const added = (spec.bridges ?? []).flatMap(({ send, image }, index) =>
     send ? { name: bridgeService(index), uses: [], image } : [],

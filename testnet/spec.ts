@@ -24,7 +24,10 @@ import { required } from '../foundation/required.ts'
 import type { StackParameters } from './configs/stack-parameters.ts'
 
 export interface NodeSpec {
-  /** The node starts with this release. It is set if the node's group names one, or if an earlier run has changed the node's release. */
+  /**
+   * The node starts with this release. It is set if the node's group names one, or if an earlier run has changed the
+   * node's release.
+   */
   readonly release?: ReleaseName
   /** The name is `<group>-<index>`, unless the file lists the node under a name of its own. */
   readonly name: string
@@ -42,7 +45,10 @@ export interface NodeSpec {
   readonly websocket: boolean
   readonly keys: NodeConfig['keys']
   readonly peerId: string
-  /** This is the public validator key. Only the validators of the genesis, their twins, and nodes that can join the set have one. */
+  /**
+   * This is the public validator key. Only the validators of the genesis, their twins, and nodes that can join the set
+   * have one.
+   */
   readonly validator?: string
   /** The changes of the validator set that it can make. */
   readonly changes?: ChangeSenders
@@ -66,7 +72,10 @@ export interface NodeSpec {
   }
   /** Lists for reports what `spec.chaos.differences` has changed in the client's settings, as in `{ cores: '1' }`. */
   readonly differences?: Readonly<Record<string, string>>
-  /** This is present if the file lists or selects the node. Such a node has its own keys, so `keys` means nothing for it. */
+  /**
+   * This is present if the file lists or selects the node. Such a node has its own keys, so `keys` means nothing
+   * for it.
+   */
   readonly attached?: {
     readonly url: string
     readonly commands: NodeCommands
@@ -74,7 +83,9 @@ export interface NodeSpec {
     readonly source?: string
     /** The freezes that the liveness probe of its pod allows. */
     readonly freezeLimit?: FreezeLimit
-    /** This is true for a Compose service, which Trellis starts itself, with a node supervisor around its entrypoint. */
+    /**
+     * This is true for a Compose service, which Trellis starts itself, with a node supervisor around its entrypoint.
+     */
     readonly isSupervised?: true
   }
   /** This is false for a node behind NAT, which others cannot dial. */
@@ -97,7 +108,10 @@ export interface ServiceSpec extends Pick<NodeSpec, 'name' | 'group' | 'region' 
 /** Anything that Trellis starts in a testnet: a node or a service. */
 export type ProcessSpec = NodeSpec | ServiceSpec
 
-/** Returns the client of a node in a testnet of clients. @throws Error for a built-in node without an execution client */
+/**
+ * Returns the client of a node in a testnet of clients.
+ * @throws Error for a built-in node without an execution client
+ */
 export const requiredClient = ({ name, client }: Pick<NodeSpec, 'name' | 'client'>): NonNullable<NodeSpec['client']> =>
   required(client, 'the client of node', name)
 

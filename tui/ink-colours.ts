@@ -1,5 +1,5 @@
-// Ink decides whether to use colours once, when it is loaded. Its own detection ignores NO_COLOR and does not know every
-// terminal, so Trellis decides for it. This file must not import Ink.
+// Ink decides whether to use colours once, when it is loaded. Its own detection ignores NO_COLOR and does not know
+// every terminal, so Trellis decides for it. This file must not import Ink.
 
 /** Calls `load`, which must be the first to import Ink, with Ink's colours switched on or off. */
 export async function loadWithInkColours<T>(hasColours: boolean, load: () => Promise<T>): Promise<T> {

@@ -1,5 +1,6 @@
 // Keeps the state of the dashboard outside React, because the state outlives the components: Ctrl-Z unmounts them.
-// The store also decides when a frame is drawn. Ink repaints the whole screen for each, so fewer frames save most CPU time.
+// The store also decides when a frame is drawn. Ink repaints the whole screen for each, so fewer frames save most
+// CPU time.
 import type { FeedEvent, Focus } from '../sdk/watch/picture.ts'
 import { update } from '../sdk/watch/state.ts'
 import { applyInput, type UserInput } from './input/apply-input.ts'

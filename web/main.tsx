@@ -1,4 +1,5 @@
-// The entry point of the page. It connects to the command with the token in the page's address, and draws the page whenever its state changes.
+// The entry point of the page. It connects to the command with the token in the page's address, and draws the page
+// whenever its state changes.
 import { render } from 'preact'
 import { testnetNameOf } from '../sdk/watch/state.ts'
 import { openSocket, type PageSocket } from './command/socket.ts'

@@ -58,8 +58,9 @@ export const namesMembers = (document: unknown): boolean =>
 export type PlaceholderValues = (name: string) => string | readonly string[] | undefined
 
 /**
- * Replaces the placeholders in a text, or in all texts of a document. Those without a value stay as they are. An item of a list that
- * has a repeating placeholder becomes one for each value, or two if it has a space, as between a flag and its value.
+ * Replaces the placeholders in a text, or in all texts of a document. Those without a value stay as they are. An item
+ * of a list that has a repeating placeholder becomes one for each value, or two if it has a space, as between a flag
+ * and its value.
  * @param later the placeholders that a second call replaces, for which `{name}` and `{{name}}` have to stay
  */
 export function fill<T>(

@@ -73,7 +73,8 @@ const clientSchema = z.strictObject({
   name: z.enum([...clientNames, 'exec']),
   command,
   /**
-   * Present when the command is the container's own. It keeps its folder and its variables, and its port for peers is unknown.
+   * Present when the command is the container's own. It keeps its folder and its variables, and its port for peers
+   * is unknown.
    */
   entrypoint: entrypointSchema.optional(),
   pathPrefix: z.string().optional(),

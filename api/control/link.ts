@@ -19,8 +19,8 @@ export interface Link {
   /** Fraction of packets that arrive damaged, 0..1. */
   readonly corruption?: number
   /**
-   * Bytes per second on the wire, headers included, from one node to the other. All connections between the two share it.
-   * Absent means unlimited.
+   * Bytes per second on the wire, headers included, from one node to the other. All connections between the two share
+   * it. Absent means unlimited.
    */
   readonly rate?: number
 }
@@ -48,8 +48,8 @@ export const RATE_MEANING =
   'Bandwidth from one node to one other node, headers included and over all their connections. Each direction has its own limit.'
 
 /**
- * One entry for each property of a link. The node's shaper and the net agent have tables for how they apply a property; code in
- * which a property is missing does not compile.
+ * One entry for each property of a link. The node's shaper and the net agent have tables for how they apply a property;
+ * code in which a property is missing does not compile.
  */
 const definitions = {
   drop: { schema: z.boolean(), neutral: false, compose: (a, b) => a || b, kernelOnly: null },

@@ -37,8 +37,8 @@ export const aheadMsAt = (jumps: TimeJumps, at: number): number =>
   (jumps ?? []).reduce((sum, jump) => (jump.at <= at ? sum + jump.byMs : sum), 0)
 
 /**
- * Returns the true time at which the chain's clocks showed this time. A time that a jump has skipped comes from rounding or from a
- * skewed clock, and counts for the nearer end of that jump.
+ * Returns the true time at which the chain's clocks showed this time. A time that a jump has skipped comes from
+ * rounding or from a skewed clock, and counts for the nearer end of that jump.
  */
 export function trueTimeOf(jumps: TimeJumps, chainTime: number): number {
   return (jumps ?? []).reduce((time, { at, byMs }) => (time > at + byMs / 2 ? time - byMs : time), chainTime)

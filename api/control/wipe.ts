@@ -3,8 +3,8 @@
 import type { Genesis, NodeConfig } from '../configs/node-config.ts'
 
 /**
- * A node with this file in its data directory deletes its chain at the next start. Keys and configuration are stored elsewhere
- * and stay.
+ * A node with this file in its data directory deletes its chain at the next start. Keys and configuration are stored
+ * elsewhere and stay.
  */
 export const WIPE_FILE = 'wipe'
 
@@ -15,8 +15,8 @@ export const WIPE_FILE = 'wipe'
 export const MOVED_FILE = '.moved'
 
 /**
- * A wiped validator stops waiting for its peers once its head is this old. A missing peer may have the only copy of the chain, but it may
- * also never return.
+ * A wiped validator stops waiting for its peers once its head is this old. A missing peer may have the only copy of the
+ * chain, but it may also never return.
  */
 export const MISSING_PEERS_MS = 300_000
 

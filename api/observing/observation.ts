@@ -257,8 +257,8 @@ export type NodeEvent = { readonly at: number } & (
       readonly work: string
     }
   /**
-   * A block was received at `receivedAt` and imported at `at`; `delayMs` is receipt minus the producer's timestamp, `from`
-   * the peer that sent it, `self` or UNSEEN. A node may leave out `receivedAt`.
+   * A block was received at `receivedAt` and imported at `at`; `delayMs` is receipt minus the producer's timestamp,
+   * `from` the peer that sent it, `self` or UNSEEN. A node may leave out `receivedAt`.
    */
   | ({
       readonly kind: 'block'
@@ -297,8 +297,8 @@ export type NodeEvent = { readonly at: number } & (
   | { readonly kind: 'mesh'; readonly topic: string; readonly peers: readonly string[] }
   | { readonly kind: 'sync'; readonly state: 'started' | 'finished'; readonly height: number; readonly target: number }
   /**
-   * The node continues with the blocks above `height`, which is 0 when it abandoned the snapshot for `reason`. A sidecar has
-   * `skipped` those that its client has pruned, or imported faster than they can be read.
+   * The node continues with the blocks above `height`, which is 0 when it abandoned the snapshot for `reason`. A
+   * sidecar has `skipped` those that its client has pruned, or imported faster than they can be read.
    */
   | {
       readonly kind: 'snapshot'
@@ -341,8 +341,8 @@ export type NodeEventKind = NodeEvent['kind']
 
 /**
  * What one link rule did to the traffic with one peer in one direction; GET /v1/faults on the administration port lists
- * them. A rule counts each byte it acted on once. With a drop and a delay on one link, the drop counts the bytes as held, and
- * the delay counts them when they are sent after the drop. Two drops on one link both count what they hold.
+ * them. A rule counts each byte it acted on once. With a drop and a delay on one link, the drop counts the bytes as
+ * held, and the delay counts them when they are sent after the drop. Two drops on one link both count what they hold.
  *
  * The rules of a net agent count the same way, except that a packet that TCP sends again counts again.
  */

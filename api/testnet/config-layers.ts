@@ -25,8 +25,9 @@ export function mergeLayers(...layers: readonly ConfigLayer[]): ConfigLayer {
 }
 
 /**
- * The fields of the testnet's layer. They are fixed, not those that happen to be equal in all nodes: pods receive changes of
- * the testnet's layer and of their group's layer at different times, and a field that moved between them could be in neither.
+ * The fields of the testnet's layer. They are fixed, not those that happen to be equal in all nodes: pods receive
+ * changes of the testnet's layer and of their group's layer at different times, and a field that moved between them
+ * could be in neither.
  */
 const testnetFields = ['testnet', 'genesis', 'roster', 'links', 'nodes', 'members', 'peerIds']
 

@@ -14,8 +14,8 @@ import { image } from '../cluster/pod-settings.ts'
 import { dataPathsSchema } from './selection.ts'
 
 /**
- * `trellis` is our own chain. The nodes of all others are clients of other projects, each with a sidecar (clients/sidecar/); with
- * `exec` the testnet itself says how they are started and queried.
+ * `trellis` is our own chain. The nodes of all others are clients of other projects, each with a sidecar
+ * (clients/sidecar/); with `exec` the testnet itself says how they are started and queried.
  */
 export const protocols = ['trellis', ...namesIn(protocolSpecs), 'exec'] as const
 export type Protocol = (typeof protocols)[number]

@@ -46,7 +46,7 @@ export const kademlia = z
   )
 
 /**
- * From this size, gossipsub and websocket send a block as its header and short ids. A smaller one fits into TCP's first window
- * (RFC 6928), so a missing transaction would make it slower than the whole block.
+ * From this size, gossipsub and websocket send a block as its header and short ids. A smaller one fits into TCP's first
+ * window (RFC 6928), so a missing transaction would make it slower than the whole block.
  */
 export const MIN_COMPACT_BLOCK_BYTES = 14_336

@@ -17,9 +17,10 @@ export type DraftValue =
   | { readonly [field: string]: DraftValue }
 
 /**
- * A transaction before it is signed, or a query. People can read it, and an experiment can list it to send it again on a
- * new chain. So it has nothing that differs between runs: a text may contain the placeholders `{account.2}` for an account
- * of the generator, `{validator.0}`, `{now+30s}`, `{height+5}`, and `{12.order_id}` for what draft 12 showed as `order_id`.
+ * A transaction before it is signed, or a query. People can read it, and an experiment can list it to send it again on
+ * a new chain. So it has nothing that differs between runs: a text may contain the placeholders `{account.2}` for an
+ * account of the generator, `{validator.0}`, `{now+30s}`, `{height+5}`, and `{12.order_id}` for what draft 12 showed
+ * as `order_id`.
  */
 export interface Draft {
   /** The label is unique within a run. */
@@ -147,13 +148,14 @@ export interface FillerReport {
 /** Each run gets a new generator. Its calls never overlap, except that `fill` may run beside one of the others. */
 export interface TransactionGenerator {
   /**
-   * Takes the next step to learn what the chain takes and to fund its accounts. It does not wait for a block. The workload
-   * has prepared the wallet before. The accounts follow from the funder, so an earlier generator may have funded and used them.
+   * Takes the next step to learn what the chain takes and to fund its accounts. It does not wait for a block. The
+   * workload has prepared the wallet before. The accounts follow from the funder, so an earlier generator may have
+   * funded and used them.
    */
   prepare(request: GeneratorRequest): Promise<GeneratorPreparation>
   /**
-   * Proposes drafts from what it has learned. It makes no request whose effect on the node could matter: every query and
-   * simulation with generated arguments is a draft, so that it is on the record.
+   * Proposes drafts from what it has learned. It makes no request whose effect on the node could matter: every query
+   * and simulation with generated arguments is a draft, so that it is on the record.
    */
   propose(request: ProposalRequest): Promise<readonly Draft[]>
   /** Signs or asks each draft, in order. They may come from a file, and not from `propose`. Returns a step for each. */
@@ -161,8 +163,8 @@ export interface TransactionGenerator {
   /** Returns each new outcome of a signed draft once, and learns from it. */
   outcomes(request: OutcomeRequest): Promise<readonly DraftOutcome[]>
   /**
-   * Sends its own node as much filler as the target lacks: transactions that only take room. They are no drafts, because
-   * they are many and all alike.
+   * Sends its own node as much filler as the target lacks: transactions that only take room. They are no drafts,
+   * because they are many and all alike.
    */
   fill(request: FillerRequest): Promise<FillerReport>
 }

@@ -27,8 +27,8 @@ const height = z.int().min(0)
 const amount = word.regex(/^\d+$/)
 
 /**
- * Adds a whole number to the value of a key, replaces the value, or may change it in a way that the transaction does not
- * show. Null means that the key does not exist.
+ * Adds a whole number to the value of a key, replaces the value, or may change it in a way that the transaction does
+ * not show. Null means that the key does not exist.
  */
 const changeSchema = z.union([
   z.object({ key: word, add: word.regex(/^-?\d+$/) }),
@@ -75,8 +75,8 @@ export const sendResultSchema = z.object({
   /** The node said that its mempool is full, or has just shown that in another way. */
   isPoolFull: z.literal(true).optional(),
   /**
-   * The node has neither taken the transaction nor looked at it, whatever `outcome` says. It could not be reached, was not ready, or
-   * lacked an earlier transaction of the account.
+   * The node has neither taken the transaction nor looked at it, whatever `outcome` says. It could not be reached, was
+   * not ready, or lacked an earlier transaction of the account.
    */
   isUnjudged: z.literal(true).optional(),
   /** The answer says that it was executed at this height, and not only accepted. */

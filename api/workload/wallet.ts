@@ -41,8 +41,9 @@ export interface TransactionOrder {
   /** This field is absent where there are no accounts. */
   readonly account?: number | undefined
   /**
-   * What the transaction spends: a nonce, a sequence or a coin, in a notation that only wallets read. Two orders with the
-   * same account and cursor are in conflict. Without it, the order follows the previous one of its account in this call.
+   * What the transaction spends: a nonce, a sequence or a coin, in a notation that only wallets read. Two orders with
+   * the same account and cursor are in conflict. Without it, the order follows the previous one of its account in
+   * this call.
    */
   readonly cursor?: string | undefined
 }
@@ -100,8 +101,8 @@ export const preparationPaidBy = (payers: readonly string[], { sparesUser }: Pre
 
 export interface Wallet {
   /**
-   * Takes the next step to fund the accounts or to deploy a contract, for at most `budget`. It does not wait for a block.
-   * Once one node is ready, the wallets of all nodes are.
+   * Takes the next step to fund the accounts or to deploy a contract, for at most `budget`. It does not wait for a
+   * block. Once one node is ready, the wallets of all nodes are.
    */
   prepare?(request: PreparationRequest): Promise<WalletPreparation>
   terms(): Promise<WalletTerms>

@@ -1,5 +1,5 @@
-// Predicts the run of an experiment: the nodes that each fault hits, the sides it leaves and which of them keep the quorum,
-// and what would make the run inconclusive. Pure.
+// Predicts the run of an experiment: the nodes that each fault hits, the sides it leaves and which of them keep the
+// quorum, and what would make the run inconclusive. Pure.
 
 import { isOpen } from '../../api/control/link.ts'
 import type { ValidatorChange } from '../../api/experiment/validator-changes.ts'

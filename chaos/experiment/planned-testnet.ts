@@ -5,7 +5,10 @@ import { weightsAfter } from '../faults/validator/action.ts'
 import { type CompiledFault, isLasting } from '../model/network/link-rules.ts'
 import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
 
-/** Returns the testnet with the weights and releases that these faults give its nodes, in the order of their earliest starts. */
+/**
+ * Returns the testnet with the weights and releases that these faults give its nodes, in the order of their
+ * earliest starts.
+ */
 export function testnetAfter(testnet: TestnetFacts, faults: readonly CompiledFault[]): TestnetFacts {
   const inTurn = faults.toSorted((a, b) => a.fault.atMs - b.fault.atMs)
   const weights = weightsAfter(testnet, inTurn)

@@ -1,5 +1,5 @@
-// The faults of a scripted experiment, which a program injects and lifts while the run goes on (ADR 2). The program publishes
-// the whole state after each change, so a runner that misses one still does the right thing.
+// The faults of a scripted experiment, which a program injects and lifts while the run goes on (ADR 2). The program
+// publishes the whole state after each change, so a runner that misses one still does the right thing.
 import { z } from 'zod'
 import { experimentSpecSchema } from './schema.ts'
 

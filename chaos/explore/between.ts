@@ -15,7 +15,9 @@ const LASTS_BLOCKS = [4, 16] as const
 const BEGINS_BLOCKS = [0, 4] as const
 const MAX_STAGES = 6
 
-/** Returns a stage for each fault of these kinds on what connects the testnet to those that it uses, in a random order. */
+/**
+ * Returns a stage for each fault of these kinds on what connects the testnet to those that it uses, in a random order.
+ */
 export function drawBetween(
   { uses = [], blockIntervalMs }: TestnetFacts,
   kinds: readonly SearchKind[],

@@ -1,5 +1,5 @@
-// Chooses the testnet of a run so that each pair of a theme and a variation, and of two variations, occurs early. Most failures that
-// depend on settings need only two of them. Source: Cohen et al., "The AETG System" (IEEE TSE 1997).
+// Chooses the testnet of a run so that each pair of a theme and a variation, and of two variations, occurs early. Most
+// failures that depend on settings need only two of them. Source: Cohen et al., "The AETG System" (IEEE TSE 1997).
 
 /**
  * The level of each variation with which a testnet was drawn, such as `{ load: 'high' }`. A setting that is left as the

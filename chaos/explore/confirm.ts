@@ -114,7 +114,8 @@ export async function confirm(
   for (const [index, form] of forms.entries()) {
     const run = withBegunStages(await executor.run(form))
     if (!failsLike(run, failure)) continue
-    // The repetition of a simulated run is the same run, and neither the machine nor chance can have caused its failure.
+    // The repetition of a simulated run is the same run, and neither the machine nor chance can have caused
+    // its failure.
     if (executor.isDeterministic) return { run, fails: 1, of: 1 }
     const isClear = isCertain(run, finding) || executor.hasPassedOn?.(form.testnet)
     const doubt = isClear ? undefined : await doubtFromControl(executor, checkedOf(executor, run.candidate), finding)

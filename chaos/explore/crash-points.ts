@@ -1,5 +1,5 @@
-// The crash points of a client: the distinct calls with which it changes its files. They are learned from the records of runs, and each
-// becomes a stage with a failpoint (ADR 20).
+// The crash points of a client: the distinct calls with which it changes its files. They are learned from the records
+// of runs, and each becomes a stage with a failpoint (ADR 20).
 
 import { type CountedCall, failpointText } from '../../api/experiment/failpoints.ts'
 import type { Verdict } from '../../api/results/verdict.ts'

@@ -40,7 +40,10 @@ interface CrashForm {
 const pointAt = (points: readonly CrashPoint[], index: number): CrashPoint =>
   required(points[index], 'crash point', index)
 
-/** Gives each fault its point, after the end of the one before. A node is at a point of its `run` only once it has a new block. */
+/**
+ * Gives each fault its point, after the end of the one before. A node is at a point of its `run` only once it has a
+ * new block.
+ */
 const atPoints = ({ points, group, choose }: StageTerms, faults: readonly WrittenFault[]): WrittenFault[] =>
   faults.map((fault, index) => {
     const previous = faults[index - 1]
@@ -70,7 +73,8 @@ const during = (
           ...silence.action(),
         }))
       : crashesFor(terms)
-    // The first hit comes while the nodes recover from the fault before. The second comes at a new height, mostly to its proposer.
+    // The first hit comes while the nodes recover from the fault before. The second comes at a new height, mostly to
+    // its proposer.
     const repeat = { times: 2, every: tenthsText(choose.blocks(POINT_BLOCKS)) }
     const hits = atPoints(
       { ...terms, group },

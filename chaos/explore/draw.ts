@@ -1,5 +1,5 @@
-// Draws the faults of one stage. Each stage uses only a random part of the kinds, because some faults hide the bugs that
-// others show: a restart clears what a reorg has left behind. Source: Groce et al., "Swarm Testing" (ISSTA 2012).
+// Draws the faults of one stage. Each stage uses only a random part of the kinds, because some faults hide the bugs
+// that others show: a restart clears what a reorg has left behind. Source: Groce et al., "Swarm Testing" (ISSTA 2012).
 
 import type { SearchKind } from '../../api/results/search.ts'
 import { isFinalByVotes } from '../../api/testnet/promises.ts'

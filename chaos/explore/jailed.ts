@@ -9,7 +9,10 @@ import type { TestnetFacts } from '../model/testnet-facts.ts'
 /** After a fault, a node misses about this many blocks until it has reconnected and caught up. */
 const RECOVERY_BLOCKS = 4
 
-/** Returns the nodes that one of these stages, together with the one before it, may keep away for more blocks than the chain tolerates. */
+/**
+ * Returns the nodes that one of these stages, together with the one before it, may keep away for more blocks than the
+ * chain tolerates.
+ */
 export function mayBeJailed(stages: readonly (readonly CompiledFault[])[], testnet: TestnetFacts): Set<string> {
   const rule = downtimeRuleOf(testnet)
   if (!rule) return new Set()
@@ -22,7 +25,9 @@ export function mayBeJailed(stages: readonly (readonly CompiledFault[])[], testn
   return new Set(names.filter(name => pairs.some(faults => blocksAway(name, faults) > rule.tolerated)))
 }
 
-/** Returns a node that the last of these stages wants to leave or to change its weight, and that may be in jail by then. */
+/**
+ * Returns a node that the last of these stages wants to leave or to change its weight, and that may be in jail by then.
+ */
 export function findJailedTarget(
   stages: readonly (readonly CompiledFault[])[],
   testnet: TestnetFacts,

@@ -12,8 +12,8 @@ export type PlaceInSearch =
 const ORDINARY_RUNS = 6
 
 /**
- * Returns what the run with this number is. The plain faults come first, then one run of each theme. `hasOrdinary` is false when only
- * the kinds of these themes may be drawn.
+ * Returns what the run with this number is. The plain faults come first, then one run of each theme. `hasOrdinary` is
+ * false when only the kinds of these themes may be drawn.
  */
 export function placeOfRun(run: number, themes: readonly LifeThemeName[], hasOrdinary = true): PlaceInSearch {
   const lifeRun = (count: number): PlaceInSearch => ({

@@ -1,4 +1,5 @@
-// A smaller copy of a testnet, on which a simulated run costs a fraction. Nearly all failures show on three nodes (Yuan et al., OSDI 2014).
+// A smaller copy of a testnet, on which a simulated run costs a fraction. Nearly all failures show on three nodes (Yuan
+// et al., OSDI 2014).
 import { isProducer } from '../../api/testnet/roles.ts'
 import type { WrittenTestnet } from './candidate.ts'
 
@@ -7,7 +8,10 @@ const VALIDATORS = 4
 /** At this many transactions a second, most blocks still have one. */
 const LOAD_RATE = 2
 
-/** Returns the values that make the copy, by their fields as a matrix names them. It has none for a testnet that is small already. */
+/**
+ * Returns the values that make the copy, by their fields as a matrix names them. It has none for a testnet that is
+ * small already.
+ */
 export function reducedValues({ spec: { groups, load } }: WrittenTestnet): Record<string, number> {
   // An attack depends on the numbers of nodes.
   if (groups.some(({ role }) => role === 'attacker')) return {}

@@ -83,7 +83,8 @@ async function trySteps(
   if (!shortest) return undefined
   const { run, step } = shortest
   // A real run may have failed by chance, and a smaller testnet may fail without any fault.
-  // The many steps of a list of transactions would take twice as long, so one run suffices there if it alone shows a bug.
+  // The many steps of a list of transactions would take twice as long, so one run suffices there if it alone shows
+  // a bug.
   const needsOneRun = find.clues && failuresOf(run.verdict).some(id => isCertain(run, id))
   const outcome =
     executor.isDeterministic || needsOneRun

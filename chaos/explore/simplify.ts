@@ -83,7 +83,9 @@ export function* simplifications(checked: CheckedCandidate): Generator<Simplific
   yield* ofEachFault(rounderTimes, true)
 }
 
-/** Returns single items, the halves, and the list without one item (Zeller and Hildebrandt, "Delta Debugging", 2002). */
+/**
+ * Returns single items, the halves, and the list without one item (Zeller and Hildebrandt, "Delta Debugging", 2002).
+ */
 function smallerLists(items: readonly string[], most: number): string[][] {
   const half = Math.ceil(items.length / 2)
   return [
@@ -212,8 +214,8 @@ function shorterAndRounder(text: string | undefined, leastMs: number): number[] 
 }
 
 /**
- * Returns the JSON text of the fields of an experiment that are about one testnet, and a function that puts such a text back. The nodes
- * of another testnet may have the same names.
+ * Returns the JSON text of the fields of an experiment that are about one testnet, and a function that puts such a text
+ * back. The nodes of another testnet may have the same names.
  */
 function fieldsAbout(experiment: WrittenExperiment, testnet: string) {
   const { spec } = experiment

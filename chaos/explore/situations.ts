@@ -36,7 +36,10 @@ const unevenDelay =
   }
 
 export const situations = {
-  /** Some messages arrive before the first timeout of a usual client and some after it, so the nodes disagree about each round. */
+  /**
+   * Some messages arrive before the first timeout of a usual client and some after it, so the nodes disagree about
+   * each round.
+   */
   unevenLinks: {
     kind: 'latency',
     action: unevenDelay(0.4, 0.9),
@@ -177,7 +180,10 @@ export function atEffect(effect: Effect, names: readonly string[], choose: Fault
   return { event, nodes: { names: [...names] }, within, delay }
 }
 
-/** Returns a stage with the situation, in which its series follow each other in any order; an empty one if it has no series. */
+/**
+ * Returns a stage with the situation, in which its series follow each other in any order; an empty one if it has
+ * no series.
+ */
 export function drawStrain({ situation, series }: Strain, choose: FaultChoices, attempt: number): WrittenFault[] {
   const { chance } = choose
   const { running, faultsFor } = drawSituation(situation, choose)

@@ -29,13 +29,16 @@ export interface Symptom {
 export const proofOf = ({ finding, verdict }: Symptom): Finding | undefined =>
   verdict.findings.find(({ id, cause }) => id === finding && cause === 'proof')
 
-/** Nodes that execute a block in different ways fail one of several findings, depending on what the runner happens to see first. */
+/**
+ * Nodes that execute a block in different ways fail one of several findings, depending on what the runner happens to
+ * see first.
+ */
 export const isDisagreement = ({ finding, verdict }: Symptom): boolean =>
   verdict.findings.some(({ id, disputedBlock }) => id === finding && disputedBlock !== undefined)
 
 /**
- * Returns whether the run fails the same finding, both or neither by proof, and with the same error of the client or both with none.
- * Any two disagreements about a block are alike too.
+ * Returns whether the run fails the same finding, both or neither by proof, and with the same error of the client or
+ * both with none. Any two disagreements about a block are alike too.
  */
 export function failsLike({ verdict }: Pick<TrialRun, 'verdict'>, symptom: Symptom): boolean {
   if (isDisagreement(symptom) && failuresOf(verdict).some(finding => isDisagreement({ finding, verdict }))) return true
@@ -48,7 +51,10 @@ export function failsLike({ verdict }: Pick<TrialRun, 'verdict'>, symptom: Sympt
   return fewer.size === 0 ? more.size === 0 : fewer.isSubsetOf(more)
 }
 
-/** A node or a chain that stands still fails one of these, depending on when that is noticed and whether the quorum needs the node. */
+/**
+ * A node or a chain that stands still fails one of these, depending on when that is noticed and whether the quorum
+ * needs the node.
+ */
 const STANDSTILL: readonly string[] = ['halt', 'healed', 'responsive']
 
 /** Returns whether each of two runs fails like the other. */
@@ -67,7 +73,10 @@ export function isRelated(failure: Symptom, earlier: Symptom): boolean {
   return isStandstill || failsLike(failure, earlier) || failsLike(earlier, failure)
 }
 
-/** Returns the words and the source line of the error with which a client crashed or raised an alarm; none if it named no error. */
+/**
+ * Returns the words and the source line of the error with which a client crashed or raised an alarm; none if it named
+ * no error.
+ */
 export function errorWords(symptom: Symptom): Set<string> {
   // The error then only says that the node has noticed the disagreement.
   if (isDisagreement(symptom)) return new Set()

@@ -174,7 +174,10 @@ class ThemeDraws {
     return stages.length > 0 ? { name: 'plain', stages, closing: [], isAsWritten: true } : undefined
   }
 
-  /** No process ends until the chain is old. Then the plain faults come again, and nodes start, catch up and sync with a long history. */
+  /**
+   * No process ends until the chain is old. Then the plain faults come again, and nodes start, catch up and sync with a
+   * long history.
+   */
   #oldChain(turn: number): Theme {
     const kind = this.#calmKinds.includes('partition') ? 'partition' : this.#chance('wear').pick(this.#calmKinds)
     const wear: StageDraw[] = Array(WEAR_STAGES).fill(this.#repeated(kind))
@@ -211,7 +214,10 @@ class ThemeDraws {
     return stages.length > 0 ? { name: 'failed rounds', stages, closing } : undefined
   }
 
-  /** A sole validator waits for no votes, and no peer can give back what it loses. Most clients have separate code for this case. */
+  /**
+   * A sole validator waits for no votes, and no peer can give back what it loses. Most clients have separate code for
+   * this case.
+   */
   #oneValidator(): Theme | undefined {
     const repeated = this.#terms.kinds.filter(kind => Object.values(shortCrashes).some(crash => crash.kind === kind))
     const stages = [
@@ -263,7 +269,10 @@ class ThemeDraws {
     return Math.min(MIXED_STAGES.most, MIXED_STAGES.first + 2 * turn)
   }
 
-  /** Returns stages of one to five faults. The stages of all runs are numbered, so that together they go through the deck. */
+  /**
+   * Returns stages of one to five faults. The stages of all runs are numbered, so that together they go through
+   * the deck.
+   */
   #dealt(kinds: readonly SearchKind[], count: number, longShare: number): StageDraw[] {
     const { seed } = this.#terms
     return Array.from({ length: count }, (_, index): StageDraw => {
@@ -299,7 +308,9 @@ class ThemeDraws {
     }
   }
 
-  /** Returns a stage for each strain with those of its series that are allowed, if its situation and any of them are. */
+  /**
+   * Returns a stage for each strain with those of its series that are allowed, if its situation and any of them are.
+   */
   #strained(strains: readonly Strain[]): StageDraw[] {
     const isAllowed = ({ kind }: { readonly kind: SearchKind }): boolean => this.#terms.kinds.includes(kind)
     return strains

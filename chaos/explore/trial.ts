@@ -55,7 +55,10 @@ export interface SearchExecutor {
   hasTimeToDraw(): boolean
 }
 
-/** Returns the ids of the findings that failed a run, the most telling first. A simulation that crashed has only its cause. */
+/**
+ * Returns the ids of the findings that failed a run, the most telling first. A simulation that crashed has only
+ * its cause.
+ */
 export function failuresOf(verdict: Verdict): string[] {
   if (verdict.result !== 'failed') return []
   return verdict.findings.length > 0 ? failedFindings(verdict).map(({ id }) => id) : [verdict.cause?.finding ?? 'crash']

@@ -1,4 +1,5 @@
-// Draws the testnet of a run, as the generator of CometBFT's end-to-end tests does: many bugs need a certain size, load or setting.
+// Draws the testnet of a run, as the generator of CometBFT's end-to-end tests does: many bugs need a certain size, load
+// or setting.
 
 import { overrideClient } from '../../api/client/preset.ts'
 import { firstSnapshotHeight } from '../../api/client/state-sync.ts'
@@ -70,7 +71,9 @@ function withLateGroup(spec: Spec, fields: Pick<Group, 'joins' | 'sync'>): Spec 
   return { ...spec, groups: [...spec.groups, late] }
 }
 
-/** Returns the testnet with a node that joins from the first snapshot; undefined if the file has late nodes of its own. */
+/**
+ * Returns the testnet with a node that joins from the first snapshot; undefined if the file has late nodes of its own.
+ */
 export function withSnapshotNode(spec: Spec): Change {
   if (hasLateGroup(spec)) return undefined
   const late = withLateGroup(spec, { joins: { height: 1 }, sync: 'snapshot' })
@@ -127,7 +130,10 @@ const builtIns: Readonly<Record<BuiltInVariation, (spec: Spec, chance: Chance) =
   },
 }
 
-/** Returns the testnet with some of the variations, and their values and levels by their names. It leaves out a change that is not valid. */
+/**
+ * Returns the testnet with some of the variations, and their values and levels by their names. It leaves out a change
+ * that is not valid.
+ */
 export function drawTestnet(
   written: WrittenTestnet,
   variations: Variations,

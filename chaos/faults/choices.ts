@@ -187,7 +187,10 @@ export class FaultChoices {
     return Math.max(this.duration(fewest, most), this.blocks(8))
   }
 
-  /** Returns the time of `count` blocks. Timeouts do not shrink with the block interval, so a fast chain counts as a slower one. */
+  /**
+   * Returns the time of `count` blocks. Timeouts do not shrink with the block interval, so a fast chain counts as a
+   * slower one.
+   */
   blocks(count: number): number {
     return count * Math.max(750, this.space.testnet.blockIntervalMs)
   }

@@ -22,8 +22,8 @@ export interface FaultActuator {
   /** Runs right before these nodes get the fault together. Never rejects. */
   readonly beforeInject?: ((nodes: readonly string[]) => Promise<unknown>) | undefined
   /**
-   * Injects the fault into a node, where it ends at `until` unless it is lifted before. Resolves with what was done to the
-   * process, for faults on processes. Rejects with the reason when the node did not apply it.
+   * Injects the fault into a node, where it ends at `until` unless it is lifted before. Resolves with what was done to
+   * the process, for faults on processes. Rejects with the reason when the node did not apply it.
    */
   inject(node: string, until: number): Promise<ProcessAct | undefined>
   /**

@@ -19,7 +19,9 @@ import type { StoragePromises, Variant, WrittenAction } from './choices.ts'
 import type { FaultEffect } from './effect.ts'
 import type { FaultRun, LiveTestnet } from './fault-run.ts'
 
-/** `Schema` describes the field that the user writes, and `Action` its values, whose `kind` is the name of that field. */
+/**
+ * `Schema` describes the field that the user writes, and `Action` its values, whose `kind` is the name of that field.
+ */
 export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = ActionValues> {
   /** This text describes the field in the reference. */
   readonly meaning: string
@@ -44,7 +46,10 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
    */
   readonly onOneProcess?: ProcessFault['does']
 
-  /** Returns what the fault does, which is all that other code knows about it. `selected` is absent where only a file is checked. */
+  /**
+   * Returns what the fault does, which is all that other code knows about it. `selected` is absent where only a file
+   * is checked.
+   */
   traits(
     action: Action,
     when?: Trigger,
@@ -66,7 +71,9 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
   readonly serverRules?: Partial<KindRules>
   /** Returns the names of groups or nodes in its fields, each with its field. The testnet must have them. */
   nodeNames?(action: Action): (readonly [field: string, name: string])[]
-  /** Returns the rules about the nodes of the testnet and the other faults. Only the first that is broken is reported. */
+  /**
+   * Returns the rules about the nodes of the testnet and the other faults. Only the first that is broken is reported.
+   */
   testnetRules?(fault: CompiledFault<Action>, setting: FaultSetting): FaultRule[]
   /** Returns why this chain cannot have the fault, with the fix. The plan and the runner both refuse it then. */
   whyNotOnChain?(fault: CompiledFault<Action>, testnet: TestnetFacts, all: readonly CompiledFault[]): string | undefined

@@ -1,4 +1,5 @@
-// The events in the life of a chain that a search can bring about: changes of the validators, of the release, and of the date.
+// The events in the life of a chain that a search can bring about: changes of the validators, of the release, and of
+// the date.
 
 import type { ValidatorChange } from '../../api/experiment/validator-changes.ts'
 import type { SearchKind } from '../../api/results/search.ts'

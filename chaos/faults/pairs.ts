@@ -64,7 +64,10 @@ const duringCatchUp = (kind: 'kill' | 'restart', whom: 'itself' | 'peers', times
 const nodesBesides = (names: readonly string[], { present }: FaultChoices): string[] =>
   present.flatMap(({ name }) => (names.includes(name) ? [] : name))
 
-/** Wipes a node that is no validator, if there is one, because few clients promise that a wiped validator survives more faults. */
+/**
+ * Wipes a node that is no validator, if there is one, because few clients promise that a wiped validator survives
+ * more faults.
+ */
 function wipeOne(choose: FaultChoices): FaultDraft {
   const name = choose.chance.pick(choose.present.filter(({ weight }) => weight === 0))?.name ?? choose.validator()
   return { action: { kill: { wipe: true } }, nodes: [name], durationMs: choose.duration(0, 4) }
@@ -83,8 +86,8 @@ const slowCatchUp: MeetingFault = {
 }
 
 /**
- * The nodes that the quorum does not need stay down, apart from bootstrap nodes and late ones. Then one of the others crashes, or all do.
- * The chain now depends on each vote, and no spare node reminds a validator of what it has missed.
+ * The nodes that the quorum does not need stay down, apart from bootstrap nodes and late ones. Then one of the others
+ * crashes, or all do. The chain now depends on each vote, and no spare node reminds a validator of what it has missed.
  */
 const bareQuorum: Variant = {
   kind: 'kill',

@@ -1,4 +1,5 @@
-// Every number that the judge chooses, with its reason. docs/how-it-works/verdicts.md names those that a user meets. Times are in milliseconds.
+// Every number that the judge chooses, with its reason. docs/how-it-works/verdicts.md names those that a user meets.
+// Times are in milliseconds.
 
 // How exact a record is.
 
@@ -20,7 +21,10 @@ export const POLL_MS = 1_000
 export const SPELL_MS = 2_000
 /** A process needs time to end after the call that failed: it may close its files, or write a panic. */
 export const ENDING_MS = 3_000
-/** The runner notices that a pod is lost only after a sample has timed out, so its node may fall silent this much earlier. */
+/**
+ * The runner notices that a pod is lost only after a sample has timed out, so its node may fall silent this
+ * much earlier.
+ */
 export const NOTICED_WITHIN_MS = 10_000
 /** Processes lose up to this share of the time on a quiet machine too, so it excuses nothing. */
 export const USUAL_LATENESS = 0.1
@@ -34,7 +38,10 @@ export const RESPONDS_WITHIN_MS = 5_000
  * node that is away for more than a quarter of the time fails.
  */
 export const SPELL_WINDOWS = 4
-/** `promises.blockWithin`. CometBFT needs 5 s to replace a proposer, and an election in Raft takes up to 10 s with common settings. */
+/**
+ * `promises.blockWithin`. CometBFT needs 5 s to replace a proposer, and an election in Raft takes up to 10 s with
+ * common settings.
+ */
 export const BLOCK_WITHIN_MS = 15_000
 /** `promises.blockWithin` for slow chains, in block intervals. Their timeouts are a few block intervals. */
 export const BLOCK_WITHIN_INTERVALS = 10
@@ -64,7 +71,10 @@ export const STALLED_CHECKPOINTS = 4
  * accident.
  */
 export const REPEATS = 3
-/** A check that cannot judge more than this share of its answers has a gap. A node that keeps no past states refuses up to a fifth of its reads. */
+/**
+ * A check that cannot judge more than this share of its answers has a gap. A node that keeps no past states refuses up
+ * to a fifth of its reads.
+ */
 export const UNJUDGED_SHARE = 1 / 4
 /** Fewer deliveries or answers than this are too few to judge a share of them. */
 export const FEWEST_FOR_SHARE = 20
@@ -72,8 +82,8 @@ export const FEWEST_FOR_SHARE = 20
 // Statistical tests.
 
 /**
- * A test fails a run below this p-value. A run has five tests, and the runner repeats them while it observes, which multiplies
- * their errors by less than 20. So a sound run fails less than once in 10,000.
+ * A test fails a run below this p-value. A run has five tests, and the runner repeats them while it observes, which
+ * multiplies their errors by less than 20. So a sound run fails less than once in 10,000.
  */
 export const FAILS_BELOW = 1e-6
 /** Below this p-value a run does not pass, and the runner observes longer. */
@@ -83,7 +93,10 @@ export const DOUBTED_BELOW = 0.01
  * 500 sound chains.
  */
 export const SETTLED_BLOCKS = 32
-/** The wait for a block of a lottery is longer than this many mean intervals with the probability e^-18, which is 1 in 65 million. */
+/**
+ * The wait for a block of a lottery is longer than this many mean intervals with the probability e^-18, which is 1 in
+ * 65 million.
+ */
 export const CHANCE_INTERVALS = 18
 /**
  * The rate of a healthy chain varies with its load. A chain has kept its pace while it has this share of its earlier
@@ -92,7 +105,10 @@ export const CHANCE_INTERVALS = 18
 export const USUAL_PACE = 0.8
 /** The runner observes until the blocks rule out that the chain has only this share of its pace. */
 export const RULED_OUT_PACE = 0.5
-/** In a rotation, a validator's next block is overdue after this many of its turns, because weights do not divide evenly. */
+/**
+ * In a rotation, a validator's next block is overdue after this many of its turns, because weights do not
+ * divide evenly.
+ */
 export const USUAL_TURNS = 1.5
 /** Under one leader, fewer than this share of the blocks have another producer than their parent. */
 export const SHARED_BLOCKS = 1 / 5
@@ -107,5 +123,8 @@ export const STALL_MEDIANS = 10
 
 // Bridges.
 
-/** A relayer may leave a light client alone for two thirds of its trusting period, so the loss of this share can let it expire. */
+/**
+ * A relayer may leave a light client alone for two thirds of its trusting period, so the loss of this share can let
+ * it expire.
+ */
 export const EXPIRY_SHARE = 1 / 3

@@ -220,7 +220,10 @@ const onlyObserves = (record: RunRecord, all: readonly CompiledFault[]): boolean
 export const neverUpgraded = ({ halts }: Pick<RunHistory, 'halts'>): string[] =>
   halts.flatMap(({ node, to }) => (to === Infinity ? node : []))
 
-/** Returns who could reach whom with these faults of links. Near the start and the end of a stop, the node counts as running. */
+/**
+ * Returns who could reach whom with these faults of links. Near the start and the end of a stop, the node counts
+ * as running.
+ */
 export function connectivityUnder(
   { nodes, newcomers, stops }: Pick<RunHistory, 'nodes' | 'newcomers' | 'stops'>,
   windows: readonly Window[],

@@ -76,7 +76,10 @@ const lostPart = ({ from, to }: TimeSpan, lostMs: number): TimeSpan[] =>
 export const runnerShare = ({ contention = [] }: RunRecord, { from, to }: TimeSpan): number =>
   median(contention.flatMap(({ at, share }) => (at > from && at < to + SPELL_MS ? share : []))) ?? 0
 
-/** Returns how many times longer than usual the work of a node took, by its own waits for a CPU or by those of the runner. */
+/**
+ * Returns how many times longer than usual the work of a node took, by its own waits for a CPU or by those of
+ * the runner.
+ */
 export function slowdownOf({ record }: RunHistory, time: TimeSpan, node: string): number {
   const usage = record.usage.filter(sample => sample.node === node)
   const first = usage.findLast(({ at }) => at <= time.from + SPELL_MS)

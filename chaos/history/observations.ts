@@ -1,4 +1,5 @@
-// The part of a history that grows with the samples and events. A runner keeps one and extends it, so each of them is read once.
+// The part of a history that grows with the samples and events. A runner keeps one and extends it, so each of them is
+// read once.
 
 import type { NodeEventKind } from '../../api/observing/observation.ts'
 import type { RecordedEvent, RunRecord } from '../journal/record.ts'

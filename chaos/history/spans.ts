@@ -37,7 +37,10 @@ export function partsOutside(spans: readonly TimeSpan[], time: TimeSpan): TimeSp
   return parts.filter(({ from, to }) => from < to)
 }
 
-/** Returns the index of the last entry whose time is not after `time`, or -1. The entries are in the order of their times. */
+/**
+ * Returns the index of the last entry whose time is not after `time`, or -1. The entries are in the order of
+ * their times.
+ */
 export function lastIndexUpTo<T>(entries: readonly T[], timeOf: (entry: T) => number, time: number): number {
   let low = -1
   let high = entries.length - 1

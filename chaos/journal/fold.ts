@@ -1,5 +1,5 @@
-// Turns the entries of a journal into the record. The runner and every later reader use this one fold, and nothing else changes
-// a record. Pure.
+// Turns the entries of a journal into the record. The runner and every later reader use this one fold, and nothing else
+// changes a record. Pure.
 
 import { isDeepStrictEqual } from 'node:util'
 import type { BlockRef, NodeEvent } from '../../api/observing/observation.ts'

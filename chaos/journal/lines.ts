@@ -30,7 +30,8 @@ export function journalInto(write: (line: string) => void, redact = (entry: Jour
 export const isJournal = (text: string): boolean => /^\{\s*"line"/.test(text)
 
 /**
- * Returns the record of a journal. If the journal has no end, the record is that of a run that was aborted after its last whole line.
+ * Returns the record of a journal. If the journal has no end, the record is that of a run that was aborted after its
+ * last whole line.
  * @throws Error with the line that is damaged
  */
 export function parseJournal(text: string): RunRecord {

@@ -10,7 +10,9 @@ const largeRecordSchema = () =>
     .extend({ shared: sharedSamplesSchema(runRecordSchema.shape.samples, digestSchema.shape.recent.unwrap()) })
     .transform(({ shared, ...rest }): RunRecord => ({ ...rest, samples: shared }))
 
-/** Parses a record as one JSON document, as `--record` exports it. Throws Error with the first problems and their paths. */
+/**
+ * Parses a record as one JSON document, as `--record` exports it. Throws Error with the first problems and their paths.
+ */
 export function parseRunRecord(json: string): RunRecord {
   if (json.length > MAX_RUN_BYTES)
     throw new Error(`the run file has ${json.length} characters, more than ${MAX_RUN_BYTES}`)

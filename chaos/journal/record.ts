@@ -121,8 +121,8 @@ export const digestSchema = z.object({
   /** Like `state`, the validator set is recorded only when it has changed. */
   validators: validatorSetSchema.optional(),
   /**
-   * When the runner received `validators`; absent when that is the time of the sample. A sample is dated by its node's last complete
-   * poll, and the set may come from a later one.
+   * When the runner received `validators`; absent when that is the time of the sample. A sample is dated by its node's
+   * last complete poll, and the set may come from a later one.
    */
   validatorsAt: millis.optional(),
   /**
@@ -139,8 +139,8 @@ const sampleSchema = z.object({
   /** Samples of one round were requested together, in batches of a hundred. */
   round: z.int().min(0),
   /**
-   * When the node had this state, by the runner's clock: when its answer arrived, or before that when a sidecar answered for a
-   * client that it had asked earlier. Without an answer, when the request timed out.
+   * When the node had this state, by the runner's clock: when its answer arrived, or before that when a sidecar
+   * answered for a client that it had asked earlier. Without an answer, when the request timed out.
    */
   at: millis,
   node,
@@ -156,20 +156,27 @@ const windowSchema = z.object({
   plannedEnd: millis,
   /** How long the fault outlasts its last renewal. The field is absent if that is the usual LEASE_MS. */
   leaseMs: millis.optional(),
-  /** When the last target was injected, or the first one of a staggered fault with a duration; null when an injection failed. */
+  /**
+   * When the last target was injected, or the first one of a staggered fault with a duration; null when an
+   * injection failed.
+   */
   injectedAt: millis.nullable(),
   /** When lifting began; until then the fault was in force at all targets. null when it was never injected. */
   liftedAt: millis.nullable(),
   /** When the fault was gone from the last target; null when it was never injected. */
   endedAt: millis.nullable(),
   targets: z.array(node).max(MAX_RUN_NODES),
-  /** The groups of nodes that a partition leaves connected. They are only displayed; the verdict derives the links itself. */
+  /**
+   * The groups of nodes that a partition leaves connected. They are only displayed; the verdict derives the
+   * links itself.
+   */
   sides: z.array(z.array(node).max(MAX_RUN_NODES)).max(MAX_RUN_NODES),
   /** What went wrong at single targets. `isAtEnd` marks a failure to end the fault; any other is one to inject it. */
   failures: z.array(z.object({ node, message, isAtEnd: z.literal(true).optional() })).max(MAX_RUN_NODES),
   /**
-   * For faults on processes: when each target was hit and released (null while it is not). `pid` is the process that the fault
-   * ended or stopped according to the supervisor; null when there was none. `lost` is what a power loss or damage did to its files.
+   * For faults on processes: when each target was hit and released (null while it is not). `pid` is the process that
+   * the fault ended or stopped according to the supervisor; null when there was none. `lost` is what a power loss or
+   * damage did to its files.
    */
   hits: z
     .array(
@@ -192,7 +199,10 @@ const windowSchema = z.object({
     .optional(),
   /** For a reorg: the last common block, and the tips of both branches once they are complete. */
   reorg: z.object({ fork: ref, lost: ref.optional(), won: ref.optional() }).optional(),
-  /** For an upgrade with a plan: the height at which each target said at the end that it had applied it; 0 when it had not. */
+  /**
+   * For an upgrade with a plan: the height at which each target said at the end that it had applied it; 0 when it
+   * had not.
+   */
   applied: z.array(z.object({ node, height })).max(MAX_RUN_NODES).optional(),
   /** For attacks: what each attacker reported at the end. */
   attacks: z.array(attackReportSchema.extend({ node })).max(MAX_RUN_NODES).optional(),
@@ -242,7 +252,9 @@ const workloadSchema = z.object({
   skipped: count,
   /** The last reason for which a wallet did not send an order. */
   whyUnsent: message.optional(),
-  /** The accounts that stopped sending, because their last cursor showed no funds or fitted none of their transactions. */
+  /**
+   * The accounts that stopped sending, because their last cursor showed no funds or fitted none of their transactions.
+   */
   strandedAccounts: count.optional(),
   /**
    * The nodes whose wallets have kept failing a call that is not an operation. Without that call, these nodes get no
@@ -399,7 +411,9 @@ const nodeRecordSchema = z.object({
   cutOffAt: millis.optional(),
   windows: z.array(windowSchema).max(MAX_RUN_FAULTS),
   starts: z.array(startSchema).max(MAX_RUN_FAULTS).optional(),
-  /** The jumps of the chain's time, also those of earlier runs; absent without any. The record itself is in true time. */
+  /**
+   * The jumps of the chain's time, also those of earlier runs; absent without any. The record itself is in true time.
+   */
   timeJumps: timeJumpsSchema.optional(),
   /** The user's steps that have begun. */
   commands: z.array(commandRunSchema).max(MAX_RUN_FAULTS).optional(),
@@ -447,12 +461,18 @@ const nodeRecordSchema = z.object({
   history: z.array(historySchema).max(MAX_HISTORY_NODES),
   /** The old blocks that one node served before the faults. */
   historyBefore: historySchema.optional(),
-  /** The share of its time for which the runner waited for a CPU when it had work, since the entry before. Absent where the kernel does not count that. */
+  /**
+   * The share of its time for which the runner waited for a CPU when it had work, since the entry before. Absent where
+   * the kernel does not count that.
+   */
   contention: z
     .array(z.object({ at: millis, share: z.number().min(0).max(1) }))
     .max(MAX_USAGE_SAMPLES)
     .optional(),
-  /** The times in which the runner's event loop stood still, so that it sent nothing, read no answer and lifted no fault. */
+  /**
+   * The times in which the runner's event loop stood still, so that it sent nothing, read no answer and lifted
+   * no fault.
+   */
   runnerStalls: z
     .array(z.object({ from: millis, to: millis }))
     .max(MAX_RUNNER_STALLS)
@@ -530,7 +550,10 @@ export const runRecordSchema = chainRecordSchema.extend({
     .optional(),
 })
 
-/** Checks that a record which names its version has ours. The schema finds all other problems. @throws RecordVersionError */
+/**
+ * Checks that a record which names its version has ours. The schema finds all other problems.
+ * @throws RecordVersionError
+ */
 export function assertRecordVersion(plain: unknown): void {
   const { data } = z.object({ version: z.int() }).safeParse(plain)
   if (data && data.version !== RUN_VERSION) throw new RecordVersionError(data.version)

@@ -1,5 +1,5 @@
-// In the file of a large run, samples refer to their long lists by number. Most nodes report the same blocks and validators, and
-// the file would otherwise grow with the square of their number. Pure.
+// In the file of a large run, samples refer to their long lists by number. Most nodes report the same blocks and
+// validators, and the file would otherwise grow with the square of their number. Pure.
 
 import { z } from 'zod'
 import { consensusRoundSchema, validatorSetSchema } from '../../api/observing/read-node.ts'

@@ -157,7 +157,8 @@ export const absoluteFigures: readonly Figure[] = ['finality', 'reorgDepth']
 export const factorOf = (bound: string | number | undefined): number | undefined =>
   /^\d+(\.\d+)?x$/.test(String(bound)) ? Number.parseFloat(String(bound)) : undefined
 
-// A custom resource cannot give a field a type that depends on another field, so chaos/experiment/check-limits.ts checks the unit.
+// A custom resource cannot give a field a type that depends on another field, so chaos/experiment/check-limits.ts
+// checks the unit.
 const bound = z
   .union([z.int().min(0), z.string().max(MAX_UNIT_CHARS)], {
     error: 'expected a whole number, a value with a unit, or a decimal in quotes',

@@ -51,7 +51,9 @@ export const LEASE_MS = 10_000
 /** The runner renews the leases of its faults this often. */
 export const RENEW_MS = 3_000
 
-/** A step or a check may take this long to start, because a cluster has to pull its image. Its timeout counts from then. */
+/**
+ * A step or a check may take this long to start, because a cluster has to pull its image. Its timeout counts from then.
+ */
 export const COMMAND_START_MS = 120_000
 
 /** The time between rounds of samples. A run uses a longer one if its record could not hold all the samples. */
@@ -103,7 +105,10 @@ export function settleMs(experiment: Pick<Experiment, 'heal' | 'steadyState'>, p
   )
 }
 
-/** Returns how far after the last fault a boundary of the calendar may lie for the run to go on beyond it, in milliseconds. */
+/**
+ * Returns how far after the last fault a boundary of the calendar may lie for the run to go on beyond it,
+ * in milliseconds.
+ */
 export const boundaryReachMs = (
   { heal }: { readonly heal: Pick<Experiment['heal'], 'observeMs'> },
   pace: Pace,

@@ -5,7 +5,9 @@ import type { Experiment } from './values.ts'
 
 /** A soak test has about this many rounds, so that each kind of fault comes often enough for a trend. */
 const USUAL_ROUNDS = 24
-/** A shorter round would be mostly its start and its end. A longer one takes more memory, and delays the verdict so far. */
+/**
+ * A shorter round would be mostly its start and its end. A longer one takes more memory, and delays the verdict so far.
+ */
 const ROUND_MS = { least: 15_000, most: 300_000 }
 /**
  * A round needs this many blocks to measure the block time of a slow chain. `MAX_OBSERVE_MS` caps that, because

@@ -103,9 +103,14 @@ export const testnetFactsSchema = z.object({
   load: loadFactsSchema,
   /** True when Trellis decides when blocks are produced. */
   triggersBlocks: z.boolean().optional(),
-  /** Present when the clients may run an application that accepts the workload's transactions, but has no use for them. */
+  /**
+   * Present when the clients may run an application that accepts the workload's transactions, but has no use for them.
+   */
   guessesTransactions: z.literal(true).optional(),
-  /** This is present when the state root of a node is the one in the header of its block, and not one that the node has computed. */
+  /**
+   * This is present when the state root of a node is the one in the header of its block, and not one that the node
+   * has computed.
+   */
   readsRootFromHeader: z.literal(true).optional(),
   /** The optional fields that the mappings of all clients leave out. */
   unreported: z

@@ -34,7 +34,10 @@ interface EventType {
    * the wait began. It is absent for an event that only the samples show.
    */
   readonly heightIn?: (report: NodeEvent, node: RunNode, finalized: number) => number | undefined
-  /** Returns whether a node in this state has the event. Present for an event that is a state, which no node reports by itself. */
+  /**
+   * Returns whether a node in this state has the event. Present for an event that is a state, which no node reports
+   * by itself.
+   */
   readonly isIn?: (state: SampledState, testnet: Pick<TestnetFacts, 'blockIntervalMs'>) => boolean
   /** Returns why these nodes of this chain never have the event, or undefined if they can have it. */
   readonly whyNever?: (testnet: TestnetFacts, nodes: readonly RunNode[]) => string | undefined
@@ -114,7 +117,9 @@ export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
   function: failpoint,
 }
 
-/** Returns the id under which nodes have the failpoint of a fault. The fault itself may have a lease in the same nodes. */
+/**
+ * Returns the id under which nodes have the failpoint of a fault. The fault itself may have a lease in the same nodes.
+ */
 export const failpointId = (experiment: string, fault: string): string => `${rowId(experiment, fault)}.when`
 
 /**
@@ -176,7 +181,10 @@ function whyNoBoundary(name: string, { calendar = [] }: TestnetFacts): string | 
   return noEntryText(name, names, `declare it in \`spec.chain.calendar\`, such as \`${name}: { every: 50 }\``)
 }
 
-/** Returns `200 ms after miner-0 restarted, once down has ended`, or the like; empty for a fault that begins at a time of the first stage. */
+/**
+ * Returns `200 ms after miner-0 restarted, once down has ended`, or the like; empty for a fault that begins at a time
+ * of the first stage.
+ */
 export function triggerText(fault: ExperimentFault, nodes: readonly RunNode[]): string {
   const { when, stage } = fault
   if (when) return `${stage ? `in stage ${stage.number}, ` : ''}${whenText(fault, when, nodes)}`

@@ -13,7 +13,9 @@ export interface Trigger extends FailpointTerms {
   readonly after?: { readonly fault: string; readonly periodMs?: number | undefined } | undefined
   /** The height of the highest head. */
   readonly height?: number | undefined
-  /** An entry of the chain's calendar, and the number of blocks after its next boundary; negative for blocks before it. */
+  /**
+   * An entry of the chain's calendar, and the number of blocks after its next boundary; negative for blocks before it.
+   */
   readonly boundary?: string | undefined
   readonly blocks?: number | undefined
   readonly event?: TriggerEvent | undefined

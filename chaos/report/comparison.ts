@@ -1,12 +1,15 @@
-// Compares the runs of a suite, and words the table that every report of a suite shows. A suite runs several experiments, or one
-// experiment with several combinations of values.
+// Compares the runs of a suite, and words the table that every report of a suite shows. A suite runs several
+// experiments, or one experiment with several combinations of values.
 
 import { type ComparedRun, type Comparison, type PhaseFigures, type Result, worst } from '../../api/results/verdict.ts'
 import { percentText, plural, span } from '../../foundation/text/format.ts'
 import { fidelityLines } from './fidelity.ts'
 import { figureOf, resultWords } from './outcome.ts'
 
-/** Returns the runs with the worst of their results. If there are fewer runs than `suite.combinations`, the suite cannot pass. */
+/**
+ * Returns the runs with the worst of their results. If there are fewer runs than `suite.combinations`, the suite
+ * cannot pass.
+ */
 export function compare(suite: Omit<Comparison, 'result' | 'runs'>, runs: readonly ComparedRun[]): Comparison {
   const incomplete: Result[] = runs.length < suite.combinations ? ['inconclusive'] : []
   return { ...suite, result: worst(...incomplete, ...runs.map(({ verdict }) => verdict.result)), runs }
@@ -58,7 +61,10 @@ function figuresOf({ verdict }: ComparedRun): string[] {
   ]
 }
 
-/** Shortens the paths of fields to the shortest ends that still differ, such as `percent`, or `far.duration` and `near.duration`. */
+/**
+ * Shortens the paths of fields to the shortest ends that still differ, such as `percent`, or `far.duration`
+ * and `near.duration`.
+ */
 export function shortNames(fields: readonly string[]): string[] {
   const end = (field: string, parts: number): string => field.split('.').slice(-parts).join('.')
   return fields.map(field => {
@@ -77,7 +83,10 @@ export function valuesText(values: ComparedRun['values']): string {
     .join(', ')
 }
 
-/** Returns a line if any run was simulated, so that nobody takes its times for measurements. Otherwise it returns no line. */
+/**
+ * Returns a line if any run was simulated, so that nobody takes its times for measurements. Otherwise it returns
+ * no line.
+ */
 export const fidelityNote = ({ runs }: Comparison): string[] =>
   runs.some(({ verdict }) => verdict.simulation) ? [fidelityLines.simulated] : []
 

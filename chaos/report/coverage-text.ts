@@ -11,7 +11,10 @@ const LEAST_SIZE = 0.005
 /** At most this many hardly tested packages of a program are named. */
 const LISTED_PACKAGES = 6
 
-/** Each row suggests a way to reach the packages whose names match. It is not suggested if the search has tried one of its `kinds`. */
+/**
+ * Each row suggests a way to reach the packages whose names match. It is not suggested if the search has tried one of
+ * its `kinds`.
+ */
 const WAYS: readonly { readonly names: RegExp; readonly way: string; readonly kinds?: readonly SearchKind[] }[] = [
   { names: /state_?sync|snapshots?$|\/snap$/, way: 'a group with `joins` and `sync: snapshot`' },
   { names: /evidence|equivocation|slasher/, way: 'the fault `twins`', kinds: ['twins'] },
@@ -24,7 +27,9 @@ const WAYS: readonly { readonly names: RegExp; readonly way: string; readonly ki
 const unreachedIn = ({ all, ran }: CoverageCounts): number => all - ran
 const numberText = (count: number): string => count.toLocaleString('en-US')
 
-/** Returns `31 % of cometbft ran: 12,044 of 38,710 lines, 1,031 of them only under faults`, and then what is missing. */
+/**
+ * Returns `31 % of cometbft ran: 12,044 of 38,710 lines, 1,031 of them only under faults`, and then what is missing.
+ */
 export const coverageTexts = (coverage: CoverageSummary | undefined): string[] => [
   ...(coverage?.programs ?? []).map(
     ({ name, unit, all, ran, onlyUnderFaults }) =>
@@ -51,8 +56,8 @@ export const coverageTables = (coverage: CoverageSummary | undefined, most = Num
   })
 
 /**
- * Returns a sentence for each large package of which little has run, such as `4 % of statesync was reached`. Those come first for which
- * Trellis knows a fault or a setting. `tried` has the kinds of faults that took effect.
+ * Returns a sentence for each large package of which little has run, such as `4 % of statesync was reached`. Those come
+ * first for which Trellis knows a fault or a setting. `tried` has the kinds of faults that took effect.
  */
 export function hardlyReached(coverage: CoverageSummary | undefined, tried: readonly SearchKind[]): string[] {
   return (coverage?.programs ?? []).flatMap(program => {

@@ -1,4 +1,5 @@
-// Words the result of a soak test for all formats of reports. A "drift" is how one figure, such as a node's memory, changed over the rounds.
+// Words the result of a soak test for all formats of reports. A "drift" is how one figure, such as a node's memory,
+// changed over the rounds.
 
 import type { Drift, DriftFigure, SoakSummary } from '../../api/experiment/soak.ts'
 import { age, byteText, span } from '../../foundation/text/format.ts'
@@ -10,7 +11,10 @@ function fineSpan(ms: number): string {
   return ms < 10_000 ? `${Math.round(ms)} ms` : span(ms)
 }
 
-/** This says how each figure is shown. `format` takes a value that is not negative. A chart divides the values by `unitSize` to get `unit`. */
+/**
+ * This says how each figure is shown. `format` takes a value that is not negative. A chart divides the values by
+ * `unitSize` to get `unit`.
+ */
 export const driftFigures: Readonly<
   Record<DriftFigure, { title: string; format: (value: number) => string; unit: string; unitSize: number }>
 > = {
@@ -59,7 +63,10 @@ export const growthTexts = (drift: readonly Drift[]): string[] =>
     return `the ${nameOf(worst)} ${figure === 'openFiles' ? 'keep' : 'keeps'} growing: ${range}, by ${valueText(figure, perHour.slope)} an hour${also}`
   })
 
-/** Returns the head and the rows of the table, or nothing if there is no figure. Unless `isWhole`, each figure has only its worst node. */
+/**
+ * Returns the head and the rows of the table, or nothing if there is no figure. Unless `isWhole`, each figure has only
+ * its worst node.
+ */
 export function driftTable(drift: readonly Drift[], isWhole: boolean): string[][] {
   const rows = byFigure(drift)
     .flatMap(own => (isWhole ? own : own.slice(0, 1)))
@@ -80,7 +87,8 @@ export function soakFacts(soak: SoakSummary): (readonly [label: string, text: st
   const { rounds, faults, spareNode, elapsedMs, plannedMs } = soak
   const results = Object.entries(rounds).flatMap(([result, count]) => (count > 0 ? `${count} ${result}` : []))
   const made = Object.entries(faults).map(([fault, count]) => `${count} x ${fault}`)
-  // If the soak's process is killed, its last verdict keeps saying that it runs. The time shows the reader how old that is.
+  // If the soak's process is killed, its last verdict keeps saying that it runs. The time shows the reader how old
+  // that is.
   const asOf = soak.isRunning ? `, as of ${dateText(soak.startedAt + elapsedMs)} UTC` : ''
   return [
     ['Rounds', `${results.join(', ') || 'none yet'}, in ${age(elapsedMs)} of ${age(plannedMs)}${asOf}`],

@@ -1,4 +1,5 @@
-// Words which types of generated transactions succeeded in a run ("were exercised"). All formats of reports use these texts.
+// Words which types of generated transactions succeeded in a run ("were exercised"). All formats of reports use
+// these texts.
 
 import type { ExercisedType, Verdict } from '../../api/results/verdict.ts'
 import { plural } from '../../foundation/text/format.ts'
@@ -8,7 +9,10 @@ type Exercising = Pick<Verdict, 'exercised'>
 
 const isLeftOut = ({ whyLeftOut }: ExercisedType): boolean => whyLeftOut !== undefined
 
-/** Returns `31 of 38 types of transactions succeeded, and 9 more were left out`, or no text for a run that generated none. */
+/**
+ * Returns `31 of 38 types of transactions succeeded, and 9 more were left out`, or no text for a run that
+ * generated none.
+ */
 export function exercisedSummary({ exercised }: Exercising): string[] {
   if (!exercised) return []
   const leftOut = exercised.filter(isLeftOut).length

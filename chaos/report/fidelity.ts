@@ -8,6 +8,9 @@ export const fidelityLines: Readonly<Record<Verdict['fidelity'], string>> = {
   simulated: 'The code of the nodes ran in virtual time (fidelity: simulated)',
 }
 
-/** Returns the seed and the hash of a simulated run, to append to its fidelity. For other runs it returns the empty string. */
+/**
+ * Returns the seed and the hash of a simulated run, to append to its fidelity. For other runs it returns the
+ * empty string.
+ */
 export const fidelityDetails = ({ simulation }: Pick<Verdict, 'simulation'>): string =>
   simulation ? `; seed ${simulation.seed}, hash ${simulation.hash}` : ''

@@ -3,7 +3,9 @@ import type { Verdict } from '../../api/results/verdict.ts'
 
 const MAX_NAMED = 6
 
-/** Returns a text for each image, with its digest and where it ran. It says so where one name stood for several builds. */
+/**
+ * Returns a text for each image, with its digest and where it ran. It says so where one name stood for several builds.
+ */
 export const imageLines = ({ images = [] }: Pick<Verdict, 'images'>): string[] =>
   images.map(({ image, digest, users }) => {
     const more = users.length > MAX_NAMED ? ` and ${users.length - MAX_NAMED} more` : ''

@@ -72,7 +72,10 @@ export function causeSuffix({ cause, checked }: Finding): string {
   return checked ? ` (${plural(checked.count, checked.unit)} checked${unjudgedClause(checked)})` : ''
 }
 
-/** Returns the groups that have findings. If all safety findings passed but a chain was not checked for forks, their title is only "Consistency". */
+/**
+ * Returns the groups that have findings. If all safety findings passed but a chain was not checked for forks, their
+ * title is only "Consistency".
+ */
 export function groupedFindings({
   findings,
   gaps = [],
@@ -111,7 +114,10 @@ export function untestedParts({
   return [{ id: 'healed', of: 'nodes', text }, ...rules]
 }
 
-/** Returns a text for each known bug, each remark, each gap that has no finding, each untested node, each blind spot, the calendar, the releases and each payer. */
+/**
+ * Returns a text for each known bug, each remark, each gap that has no finding, each untested node, each blind spot,
+ * the calendar, the releases and each payer.
+ */
 export const remarkTexts = ({
   known = [],
   remarks,

@@ -14,7 +14,10 @@ const MAX_NAMED = 12
 export const PHASES_NOTE =
   '"after" begins when the last fault ends, so its lags and pauses include those that the faults left behind.'
 
-/** Returns a head row and a row for each figure, with its name in the first cell. `listsProducers` adds rows for each producer. */
+/**
+ * Returns a head row and a row for each figure, with its name in the first cell. `listsProducers` adds rows for
+ * each producer.
+ */
 export function phaseTable({ phases }: Pick<Verdict, 'phases'>, listsProducers: boolean): string[][] {
   const listedProducers = listsProducers ? producersOf(phases) : []
   const row = (title: string, text: (phase: PhaseFigures) => string): string[] => [title, ...phases.map(text)]
@@ -96,7 +99,10 @@ const byTransactions = ({ producers }: PhaseFigures): MeanTransactions[] =>
     .sort((a, b) => b.transactions - a.transactions)
 const transactionsText = ({ node, transactions }: MeanTransactions): string => `${node} ${transactions.toFixed(1)} tx`
 
-/** Names a producer with its share of the blocks. The place 0 is the producer with the most blocks, and -1 that with the fewest. */
+/**
+ * Names a producer with its share of the blocks. The place 0 is the producer with the most blocks, and -1 that with
+ * the fewest.
+ */
 function shareOf(producers: Producers, place: number): string {
   const total = producers.reduce((sum, { blocks }) => sum + blocks, 0)
   const one = [...producers].sort((a, b) => b.blocks - a.blocks).at(place)

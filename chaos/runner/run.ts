@@ -1,4 +1,5 @@
-// The phases of a run on one of its chains: preflight, steady state, faults, heal. chains/run.ts starts them for each chain.
+// The phases of a run on one of its chains: preflight, steady state, faults, heal. chains/run.ts starts them for
+// each chain.
 
 import type { JournalSink } from '../journal/entries.ts'
 import type { PreviousRound, RunRecord } from '../journal/record.ts'
@@ -64,7 +65,8 @@ export interface ChainOptions {
 export async function recordChain(options: ChainOptions): Promise<RunRecord> {
   const { signal } = options
   const ended = new AbortController()
-  // Node.js would keep the result of `AbortSignal.any` for as long as it has a listener, and with it the record of each run.
+  // Node.js would keep the result of `AbortSignal.any` for as long as it has a listener, and with it the record of
+  // each run.
   const onAbort = (): void => ended.abort(signal?.reason)
   if (signal?.aborted) onAbort()
   signal?.addEventListener('abort', onAbort)
@@ -131,7 +133,10 @@ async function recordPhases(options: ChainOptions, ended: AbortController): Prom
   return session.record
 }
 
-/** Refuses the run if there are problems. A run that has already failed goes on, because a refusal leaves no verdict and no logs. */
+/**
+ * Refuses the run if there are problems. A run that has already failed goes on, because a refusal leaves no verdict and
+ * no logs.
+ */
 async function refuseUnlessFailed(session: Session, problems: readonly string[]): Promise<void> {
   if (problems.length === 0) return
   const { sampler, signal, now } = session

@@ -162,13 +162,19 @@ export class Session implements LiveTestnet {
     this.shared = join(this)
   }
 
-  /** Replaces the experiment, also in the record. Faults that have begun keep their targets, which follow from seed and name. */
+  /**
+   * Replaces the experiment, also in the record. Faults that have begun keep their targets, which follow from seed
+   * and name.
+   */
   revise(experiment: Experiment): void {
     this.compiled = compile(experiment, this.testnet.nodes, this.record.starts)
     this.#setHealLimit(experiment)
   }
 
-  /** Raises the limit of the heal to what the clients need after the faults so far, if that depends on how long those took. */
+  /**
+   * Raises the limit of the heal to what the clients need after the faults so far, if that depends on how long
+   * those took.
+   */
   noteFaultEnd(): void {
     if (this.experiment.heal.steps) this.#setHealLimit(this.experiment)
   }

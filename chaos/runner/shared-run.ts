@@ -8,9 +8,13 @@ import type { CompiledFault } from '../model/network/link-rules.ts'
 export type PrepareFault = (fault: CompiledFault) => Promise<boolean>
 
 export interface SharedRun {
-  /** Resolves when all testnets have come this far, with whether all are steady and a transfer has crossed every bridge. */
+  /**
+   * Resolves when all testnets have come this far, with whether all are steady and a transfer has crossed every bridge.
+   */
   steady(isSteady: boolean): Promise<boolean>
-  /** Present when a script gives the faults. It begins when all testnets have come this far, and resolves at its end. */
+  /**
+   * Present when a script gives the faults. It begins when all testnets have come this far, and resolves at its end.
+   */
   readonly playScript: ((prepare: PrepareFault) => Promise<void>) | undefined
   /** Resolves when the testnet of the fault has ended it. Its times are then in the records of all. */
   untilOver(fault: string): Promise<void>

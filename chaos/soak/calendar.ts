@@ -1,5 +1,5 @@
-// Tracks which boundaries of the chain's calendar a soak test has crossed, and finds the entries that it can reach only with a jump
-// of the clocks. An "entry" is a period, a fork or a wait of the calendar.
+// Tracks which boundaries of the chain's calendar a soak test has crossed, and finds the entries that it can reach only
+// with a jump of the clocks. An "entry" is a period, a fork or a wait of the calendar.
 
 import type { CalendarReport } from '../../api/results/verdict.ts'
 import type { CalendarEntry } from '../../api/testnet/calendar.ts'
@@ -38,7 +38,10 @@ export function extendWay(way: SoakedWay | undefined, history: RunHistory): Soak
   return { from, to: positionAt(history, history.lastRoundAt), crossings: Object.fromEntries(counts) }
 }
 
-/** Returns the blocks or milliseconds until the soak first reaches the entry. It returns 0 if the soak has reached it, or never can. */
+/**
+ * Returns the blocks or milliseconds until the soak first reaches the entry. It returns 0 if the soak has reached it,
+ * or never can.
+ */
 function distanceTo(entry: CalendarEntry, { from, to, crossings }: SoakedWay): number {
   const field = entry.unit === 'blocks' ? 'height' : 'time'
   if (entry.lasts !== undefined) return Math.max(0, from[field] + entry.lasts - to[field])
@@ -46,13 +49,19 @@ function distanceTo(entry: CalendarEntry, { from, to, crossings }: SoakedWay): n
   return next ? next.at - to[field] : 0
 }
 
-/** Returns the name of the nearest entry that the soak would not reach within `leftMs`. Entries that count blocks are left out. */
+/**
+ * Returns the name of the nearest entry that the soak would not reach within `leftMs`. Entries that count blocks are
+ * left out.
+ */
 export function entryBeyond(calendar: readonly CalendarEntry[], way: SoakedWay, leftMs: number): string | undefined {
   const beyond = calendar.filter(entry => entry.unit === 'ms' && distanceTo(entry, way) > leftMs)
   return beyond.sort((a, b) => distanceTo(a, way) - distanceTo(b, way))[0]?.name
 }
 
-/** Reports for each entry whether it was crossed. A wait counts as crossed once the soak has lasted as long, by the blocks or the clocks of the chain. */
+/**
+ * Reports for each entry whether it was crossed. A wait counts as crossed once the soak has lasted as long, by the
+ * blocks or the clocks of the chain.
+ */
 export const reportWay = (calendar: readonly CalendarEntry[], way: SoakedWay): CalendarReport[] =>
   calendar.flatMap((entry): CalendarReport[] => {
     const { name, unit, lasts } = entry

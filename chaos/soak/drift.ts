@@ -1,5 +1,5 @@
-// Keeps a series of values for each figure of a soak test, and decides from it whether the figure grows, rose, fell or is steady.
-// A series has a bounded size however long the test runs.
+// Keeps a series of values for each figure of a soak test, and decides from it whether the figure grows, rose, fell or
+// is steady. A series has a bounded size however long the test runs.
 
 import type { Drift, DriftFigure, DriftPoint } from '../../api/experiment/soak.ts'
 import { median } from '../../foundation/math/statistics.ts'
@@ -11,8 +11,8 @@ export const MAX_DRIFT_POINTS = 120
 /** A trend needs this many points. It leaves out the first third, in which caches fill, and needs four of the rest. */
 export const MIN_DRIFT_POINTS = 6
 /**
- * A marked change is at least a `share` of the first value. It also exceeds `least`: what the measurement cannot resolve, or what a
- * runtime takes in one step. The order is that of the reports.
+ * A marked change is at least a `share` of the first value. It also exceeds `least`: what the measurement cannot
+ * resolve, or what a runtime takes in one step. The order is that of the reports.
  */
 const MARKED_CHANGE: Readonly<Record<DriftFigure, { readonly share: number; readonly least: number }>> = {
   memory: { share: 0.25, least: 32 * 2 ** 20 },
@@ -22,7 +22,9 @@ const MARKED_CHANGE: Readonly<Record<DriftFigure, { readonly share: number; read
   restartTime: { share: 0.25, least: 1_000 },
   syncPerBlock: { share: 0.25, least: 1 },
 }
-/** The first and the last value of a figure are medians of this many points, so that one odd round does not change them. */
+/**
+ * The first and the last value of a figure are medians of this many points, so that one odd round does not change them.
+ */
 const LEVEL_POINTS = 3
 const HOUR_MS = 3_600_000
 
@@ -30,7 +32,10 @@ export interface SoakSeries extends Omit<RoundMeasure, 'value'> {
   readonly points: readonly DriftPoint[]
 }
 
-/** Adds the measures of a round to the series. `at` counts from the start of the soak. A node's series starts over with a new process. */
+/**
+ * Adds the measures of a round to the series. `at` counts from the start of the soak. A node's series starts over with
+ * a new process.
+ */
 export function withMeasures(all: readonly SoakSeries[], measures: readonly RoundMeasure[], at: number): SoakSeries[] {
   const keyOf = ({ figure, node }: Pick<RoundMeasure, 'figure' | 'node'>): string => `${figure} ${node}`
   const byKey = new Map(all.map(series => [keyOf(series), series]))

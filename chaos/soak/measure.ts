@@ -1,4 +1,5 @@
-// Reads from the record of one round what a soak test keeps: a value for each figure, and the state that the next round must continue.
+// Reads from the record of one round what a soak test keeps: a value for each figure, and the state that the next round
+// must continue.
 
 import type { DriftFigure } from '../../api/experiment/soak.ts'
 import { median } from '../../foundation/math/statistics.ts'
@@ -29,7 +30,9 @@ export interface RoundMeasure {
   readonly value: number
 }
 
-/** Returns the figures of a round. It has none unless its network has healed. The usage of the `spare` node is left out. */
+/**
+ * Returns the figures of a round. It has none unless its network has healed. The usage of the `spare` node is left out.
+ */
 export function measureRound(history: RunHistory, spare: string | undefined): RoundMeasure[] {
   const heal = healOf(history)
   if (!heal) return []
@@ -44,7 +47,8 @@ export function endOfRound(history: RunHistory): PreviousRound {
   const nodes = names.flatMap(node => {
     const { answers, stops, crashes } = timelineOf(history, node)
     const last = answers.at(-1)
-    // If the node's process has ended, this round has judged that already, and the next one must not expect the process.
+    // If the node's process has ended, this round has judged that already, and the next one must not expect
+    // the process.
     if (!last || stops.some(({ to }) => to > last.at) || crashes.length > 0) return []
     const { startedAt, finalized } = last.status
     const hasFinalBlock = finalized.height > 0 && chainContains(history, last.chain, finalized) === true
@@ -108,7 +112,10 @@ function blockTimeIn(history: RunHistory, calm: TimeSpan): RoundMeasure[] {
   return [...measured('blockTime', ms / blocks), ...measured('ownBlockTime', (ms - lostMs) / blocks)]
 }
 
-/** Measures how long a restarted client took until it answered. If its data was wiped, it measures until the client had the newest blocks. */
+/**
+ * Measures how long a restarted client took until it answered. If its data was wiped, it measures until the client had
+ * the newest blocks.
+ */
 function returnTimes(history: RunHistory): RoundMeasure[] {
   const { stops, launches, rounds } = history
   return stops.flatMap(({ node, fault, how, data, from, to }) => {

@@ -24,8 +24,9 @@ export interface RoundDraft {
 }
 
 /**
- * Returns the node that the faults hit: the last full node, or else the last of the lightest validators. So the other nodes keep
- * their processes and their leaks, and the times of its restarts and syncs are comparable. It returns undefined for a single node.
+ * Returns the node that the faults hit: the last full node, or else the last of the lightest validators. So the other
+ * nodes keep their processes and their leaks, and the times of its restarts and syncs are comparable. It returns
+ * undefined for a single node.
  */
 export function spareNodeOf({ nodes }: TestnetFacts): string | undefined {
   const present = nodes.filter(({ joins }) => !joins)
@@ -47,8 +48,8 @@ export const regularFaults = ({ validatorChanges = [] }: TestnetFacts): MildFaul
 ]
 
 /**
- * Returns the fault of the next round, or undefined for a round without one. The first round has none. Of each three later rounds,
- * the first restarts the spare node, the second wipes it, and the third has one of the other faults.
+ * Returns the fault of the next round, or undefined for a round without one. The first round has none. Of each three
+ * later rounds, the first restarts the spare node, the second wipes it, and the third has one of the other faults.
  */
 export function faultDueIn(state: SoakState, leftMs: number): MildFaultName | undefined {
   const { testnet, way, skipped } = state
@@ -73,7 +74,10 @@ export const writtenWeightOf = ({ testnet, spareNode }: SoakState): number =>
 
 const isOutOfSet = (state: SoakState): boolean => writtenWeightOf(state) > 0 && state.spareWeight === 0
 
-/** Returns the faults of the next round, or a text that says why the fault cannot be made. The seed chooses their lengths. */
+/**
+ * Returns the faults of the next round, or a text that says why the fault cannot be made. The seed chooses
+ * their lengths.
+ */
 export function draftRound(name: MildFaultName, state: SoakState, seed: string, leftMs: number): RoundDraft | string {
   const { testnet, spareNode, way } = state
   if (name === 'jump') {
@@ -106,8 +110,8 @@ export function draftRound(name: MildFaultName, state: SoakState, seed: string, 
 }
 
 /**
- * Returns changes of the validator set in stages, after which the set is as in the file again. It returns none if the spare node
- * has joined or left the set since the start.
+ * Returns changes of the validator set in stages, after which the set is as in the file again. It returns none if the
+ * spare node has joined or left the set since the start.
  */
 function changesOf(state: SoakState, node: string): WrittenFault[] {
   const { testnet, spareWeight } = state

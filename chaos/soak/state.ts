@@ -119,7 +119,10 @@ function different<Item>(items: readonly Item[], textOf: (item: Item) => string,
   return [...byText.values()].slice(-most)
 }
 
-/** Adds the passes of a round. They are counted in rounds, because each round checks the same nodes and old blocks again. */
+/**
+ * Adds the passes of a round. They are counted in rounds, because each round checks the same nodes and old
+ * blocks again.
+ */
 function withPasses(before: readonly Finding[], findings: readonly Finding[]): Finding[] {
   const byId = new Map(before.map(finding => [finding.id, finding]))
   for (const finding of findings.filter(({ passed }) => passed)) {

@@ -266,7 +266,10 @@ export class NodeClient {
     return appliedSchema.parse(JSON.parse(answer)).height
   }
 
-  /** Returns a block with the ids of its transactions, by its hash or its height on the main chain; undefined when the node has none. */
+  /**
+   * Returns a block with the ids of its transactions, by its hash or its height on the main chain; undefined when the
+   * node has none.
+   */
   async block(id: string | number, options: NodeCallOptions): Promise<ServedBlock | undefined> {
     return await unlessMissing(blockSchema, this.#public('GET', `/v1/blocks/${encodeURIComponent(id)}`, options))
   }

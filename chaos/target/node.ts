@@ -28,7 +28,10 @@ export interface TargetNode {
   readonly act: ActOnNode
   /** This is absent if the node's administration port takes the link rules. */
   readonly links?: NodeStore<LinkRow> | undefined
-  /** Runs a command in the running node, with its files, variables and network. Absent when its administration port does that. */
+  /**
+   * Runs a command in the running node, with its files, variables and network. Absent when its administration port
+   * does that.
+   */
   readonly exec?: Exec | undefined
   /**
    * Returns the last `LOG_TAIL_LINES` lines of the node's log unchanged, even while the node is down. They may contain

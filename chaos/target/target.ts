@@ -1,5 +1,5 @@
-// The interface between the runner and a testnet. The runner decides what happens and when, and the target passes it on to the
-// nodes (node.ts). `buildTarget` makes every target.
+// The interface between the runner and a testnet. The runner decides what happens and when, and the target passes it on
+// to the nodes (node.ts). `buildTarget` makes every target.
 
 import type { Lacks } from '../../api/abilities.ts'
 import type { HostFault, HostFaultStatus } from '../../api/control/host-faults.ts'

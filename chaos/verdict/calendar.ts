@@ -49,7 +49,10 @@ function unreachedText(history: RunHistory, { boundary, isInReach }: OwedBoundar
     : `${text}; give the testnet a nearer one, or run a soak test`
 }
 
-/** Returns the end of the sentence of a failure that began at a boundary, or whose node stands at one; empty for any other. */
+/**
+ * Returns the end of the sentence of a failure that began at a boundary, or whose node stands at one; empty for
+ * any other.
+ */
 export function boundaryClause(history: RunHistory, { at, nodes: [node] = [] }: Pick<Finding, 'at' | 'nodes'>): string {
   const { calendar, blockIntervalMs } = history.record.testnet
   if (at === undefined || !calendar) return ''
@@ -64,7 +67,9 @@ export function boundaryClause(history: RunHistory, { at, nodes: [node] = [] }: 
   return named ? `; that was at the boundary ${boundaryText(named)}` : ''
 }
 
-/** Returns a boundary that the clocks have jumped over just before this time. The next blocks have to make up for it. */
+/**
+ * Returns a boundary that the clocks have jumped over just before this time. The next blocks have to make up for it.
+ */
 function jumpedBoundary(history: RunHistory, at: number): Boundary | undefined {
   const { testnet, timeJumps = [] } = history.record
   const since = at - inFlightMs(testnet.blockIntervalMs)

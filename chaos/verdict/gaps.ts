@@ -17,7 +17,10 @@ type Faults = readonly Pick<FaultTraits, 'tests'>[]
 export const isTestedBy = (id: Finding['id'], faults: Faults): boolean =>
   !findingIds.includes(id as FindingId) || faults.some(({ tests }) => tests?.includes(id as FindingId))
 
-/** Returns what each fault tests of the chain. The nodes of a Compose project may need any of its services, such as a signer. */
+/**
+ * Returns what each fault tests of the chain. The nodes of a Compose project may need any of its services, such as
+ * a signer.
+ */
 export function testsOnChain(faults: readonly CompiledFault[], { nodes }: TestnetFacts): Faults {
   const mayNeedServices = servicesOf(nodes).some(({ neededBy }) => neededBy)
   return faults.map(({ isOnServices, traits }) => (isOnServices ? { tests: mayNeedServices ? ['fork'] : [] } : traits))

@@ -28,7 +28,10 @@ interface Disturbance extends TimeSpan {
   readonly isUnproven?: boolean
 }
 
-/** Returns when the start of the testnet was over: all nodes had followed the chain with a new block, or the faults began. */
+/**
+ * Returns when the start of the testnet was over: all nodes had followed the chain with a new block, or the
+ * faults began.
+ */
 export const startedUpAt = oncePerHistory(history => {
   if (history.record.previous) return history.began
   // A chain that depends on another may have to wait for the start of that one too.
@@ -119,7 +122,10 @@ export function servingTimes(history: RunHistory, node: string, answered: readon
     .flatMap(time => partsOutside([...incomplete, { from: damagedAt, to: Infinity }], time))
 }
 
-/** Returns a function that gives when a node was `following` the chain at the usual pace, and when it was `waiting` at its head. */
+/**
+ * Returns a function that gives when a node was `following` the chain at the usual pace, and when it was `waiting` at
+ * its head.
+ */
 const paceOf = oncePerHistory(history => {
   const known = new Map<string, Record<'following' | 'waiting', TimeSpan[]>>()
   const usualMs = inFlightMs(history.record.testnet.blockIntervalMs)
@@ -177,8 +183,9 @@ function undisturbed(
 }
 
 /**
- * Returns the time in which the generator tried the features of the chain at this node. A client may load large tables when one
- * is first used, and answer nothing meanwhile. That belongs to its start, and so it ends with the first fault at the latest.
+ * Returns the time in which the generator tried the features of the chain at this node. A client may load large tables
+ * when one is first used, and answer nothing meanwhile. That belongs to its start, and so it ends with the first fault
+ * at the latest.
  */
 function probingOf({ record: { generator }, began, injecting }: RunHistory, name: string): Disturbance[] {
   if (generator?.node !== name || generator.readyAt === undefined) return []
@@ -196,7 +203,8 @@ function touches(history: RunHistory, harmless: readonly FaultWindow[]): (Distur
     if (!compiled || onlySends(compiled) || effect?.isIdle || compiled.fault.when?.halt || harmless.includes(window))
       return []
     const { traits } = compiled
-    // A node runs on undisturbed while the chain changes its weight, and the quorum may need it from the first block on.
+    // A node runs on undisturbed while the chain changes its weight, and the quorum may need it from the first
+    // block on.
     if (traits.changesValidators && !traits.process) return []
     // The user's commands cut and heal one link after the other, which may take long.
     if (effect && traits.splitsNetwork && !can(history.record.testnet, 'linkRules'))

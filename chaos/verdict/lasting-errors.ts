@@ -30,7 +30,10 @@ export interface Try {
 export interface RequestKind {
   /** Names all requests of the kind, such as "every read". */
   readonly name: string
-  /** Names most of them, such as "almost every read". With this name, a rare answer does not make up for the errors around it. */
+  /**
+   * Names most of them, such as "almost every read". With this name, a rare answer does not make up for the errors
+   * around it.
+   */
   readonly nameOfMost?: string
   /** One answer shows that a restarted process is ready for all such requests. */
   readonly needsNoIndex?: boolean
@@ -54,9 +57,9 @@ interface Streak {
  * Judges the tries of one kind of request at all nodes. A node fails if one request, or the whole kind, failed
  * repeatedly and for longer than the limit while the node was healthy and followed the chain.
  *
- * The caller leaves out the failures of requests that the chain does not promise to serve, such as those for pruned data.
- * A group of nodes that has never answered the kind may not be meant to, so its errors are not judged.
- * Returns at most one answer for each process. One that passes only keeps the run going for more tries.
+ * The caller leaves out the failures of requests that the chain does not promise to serve, such as those for pruned
+ * data. A group of nodes that has never answered the kind may not be meant to, so its errors are not judged. Returns at
+ * most one answer for each process. One that passes only keeps the run going for more tries.
  */
 export function judgeLastingErrors(history: RunHistory, tries: readonly Try[], kind: RequestKind): Answer[] {
   if (!tries.some(({ failed }) => failed)) return []
@@ -82,7 +85,9 @@ export function judgeLastingErrors(history: RunHistory, tries: readonly Try[], k
   })
 }
 
-/** Returns when the node, or one of its processes, started. The samples of an attached node do not show its restarts. */
+/**
+ * Returns when the node, or one of its processes, started. The samples of an attached node do not show its restarts.
+ */
 export function startsOf(history: RunHistory, node: string): number[] {
   const { processes, stops, partlyEnded } = timelineOf(history, node)
   const ends = [...stops.filter(({ how }) => how !== 'pause'), ...partlyEnded]

@@ -21,7 +21,10 @@ function didHarm(history: RunHistory, spans: readonly TimeSpan[]): boolean {
   return history.compiled.size === 0 || (hasEffect && !unprovenBarriers(history).some(isInside))
 }
 
-/** Returns the answer on harm that the experiment demands and that did not come: a broken promise, if the faults took effect. */
+/**
+ * Returns the answer on harm that the experiment demands and that did not come: a broken promise, if the faults
+ * took effect.
+ */
 export function missedHarm(history: RunHistory, spans: readonly TimeSpan[], text: string, isOpen = false): Answer {
   if (didHarm(history, spans)) {
     const { to } = required(spans.at(-1), 'the last span of a limit')

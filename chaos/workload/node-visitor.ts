@@ -28,7 +28,10 @@ const LEFT = { perVisit: 2, among: 256 }
  * two limits is reached.
  */
 const REVIEW = { blocks: 256, executions: 2_000 }
-/** A query that fails, or a lookup that disagrees with the block, is repeated after this time, which doubles with each try. */
+/**
+ * A query that fails, or a lookup that disagrees with the block, is repeated after this time, which doubles with
+ * each try.
+ */
 const RETRY_MS = 500
 const MAX_TRIES = 8
 const MAX_MISSES = 1_000
@@ -234,7 +237,10 @@ export class NodeVisitor {
     return due.length === VISIT.blocks
   }
 
-  /** Repeats the queries that failed or disagreed with their blocks, to distinguish a passing problem from a lasting one. */
+  /**
+   * Repeats the queries that failed or disagreed with their blocks, to distinguish a passing problem from a
+   * lasting one.
+   */
   async retryMisses(node: ReadNode, isClosing: boolean): Promise<void> {
     const now = this.#parts.now()
     const isDue = ({ tries, dueAt, expected }: Miss): boolean =>
@@ -361,7 +367,10 @@ const executionsOf = (block: FollowedBlock) => required(block.executions, 'the r
 
 const queryFor = ({ execution: { id } }: BlockLookup): WalletQuery => ({ kind: 'lookup', id })
 
-/** Returns the queries that repeat a failed read of events or of the newest state. A node may limit a range, but not to less than a block. */
+/**
+ * Returns the queries that repeat a failed read of events or of the newest state. A node may limit a range, but not to
+ * less than a block.
+ */
 function repetitionsOf(answer: Answer): WalletQuery[] {
   if (answer.outcome === 'ok' || answer.kind === 'lookup') return []
   if (answer.kind === 'read') return answer.height === undefined ? [{ kind: 'read', key: answer.key }] : []

@@ -152,7 +152,10 @@ export class WorkloadReader {
     return this.#parts.log.unchecked === 0
   }
 
-  /** Reads the balances once more at the height of the opening, where the node keeps that state. The replay starts from them. */
+  /**
+   * Reads the balances once more at the height of the opening, where the node keeps that state. The replay starts
+   * from them.
+   */
   async #repeatOpening(node: ReadNode, reader: NodeVisitor): Promise<void> {
     if (!this.#opening || node.terms.accounts === 0) return
     const { at, height } = this.#opening

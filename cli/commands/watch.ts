@@ -44,6 +44,9 @@ async function watch(
   await showDashboard({ place, readonly: options.readonly === true, testnet, feed, control })
 }
 
-/** Whether the terminal cannot show a dashboard, or the user asked for text that a program or a screen reader can follow. */
+/**
+ * Whether the terminal cannot show a dashboard, or the user asked for text that a program or a screen reader
+ * can follow.
+ */
 const isPlain = (options: WatchOptions, { env, columns }: Terminal): boolean =>
   options.plain === true || env.TERM === 'dumb' || !Number.isFinite(columns) || process.stdin.isTTY !== true

@@ -91,7 +91,8 @@ export function bitcoinAnswers(rpc: Rpc): ApiSurvey {
         case 'getblockhash':
           return [{ name: 'the hash', value: result, height: Number(id) }]
         case 'getrawtransaction':
-          // After a crash, the index may name a block that the node does not have again yet. The answer then has no confirmations.
+          // After a crash, the index may name a block that the node does not have again yet. The answer then has
+          // no confirmations.
           return blockhash && confirmations > 0 ? part(`transaction ${id}`, blockhash) : []
         case 'gettxout':
           return part(`output ${form} of transaction ${id}`)

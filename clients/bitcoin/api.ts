@@ -71,8 +71,8 @@ function apiOfDialect(parts: ChainApiParts, rpc: BitcoinDialect, hasStartingBloc
   }
 
   /**
-   * Holds back the first block of a chain until the peers are connected. btcd v0.26.2 can stop taking blocks for good when it gets
-   * a peer while it is behind, which would make the start of a testnet a matter of luck.
+   * Holds back the first block of a chain until the peers are connected. btcd v0.26.2 can stop taking blocks for good
+   * when it gets a peer while it is behind, which would make the start of a testnet a matter of luck.
    */
   async function waitForPeers(signal: AbortSignal): Promise<void> {
     // A peer that takes longer than this to start may never start at all.

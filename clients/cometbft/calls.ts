@@ -28,7 +28,9 @@ export class CometbftCalls {
     this.batch = batch
   }
 
-  /** Calls a method once for each of the parameters, in order. Returns a result or an error for each, and never rejects. */
+  /**
+   * Calls a method once for each of the parameters, in order. Returns a result or an error for each, and never rejects.
+   */
   async each<M extends CometbftMethod>(method: M, all: readonly object[]): Promise<(CometbftAnswer<M> | Error)[]> {
     const results: (CometbftAnswer<M> | Error)[] = []
     while (results.length < all.length) {

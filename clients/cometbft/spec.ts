@@ -17,8 +17,8 @@ const VOTING_MS = 200
 export const commitTimeoutMs = (blockIntervalMs: number): number => Math.max(1, blockIntervalMs - VOTING_MS)
 
 /**
- * The indexer gets a block only after its commit, and never catches up. A clean shutdown stops it before consensus, which can still
- * commit (findings/cometbft-loses-an-index-at-a-clean-stop.sh).
+ * The indexer gets a block only after its commit, and never catches up. A clean shutdown stops it before consensus,
+ * which can still commit (findings/cometbft-loses-an-index-at-a-clean-stop.sh).
  */
 const knownBugs = (['index-lost-at-crash', 'index-lost-at-shutdown'] as const).map(symptom => ({
   symptom,

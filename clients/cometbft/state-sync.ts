@@ -1,5 +1,5 @@
-// Starts a CometBFT or Cosmos node without data from a snapshot. The sidecar gives it a block to trust, and stands in for the public
-// RPC service that its light client asks (ADR 25).
+// Starts a CometBFT or Cosmos node without data from a snapshot. The sidecar gives it a block to trust, and stands in
+// for the public RPC service that its light client asks (ADR 25).
 
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -87,7 +87,10 @@ export class StateSync {
     writeFileSync(this.#unfinished, '')
   }
 
-  /** Turns on state sync in the files of a client that is about to start without data, unless the chain has no snapshot yet. */
+  /**
+   * Turns on state sync in the files of a client that is about to start without data, unless the chain has no
+   * snapshot yet.
+   */
   async configure(): Promise<void> {
     if (this.#data === 'kept') return
     const { config, observer, log, signal } = this.#parts
@@ -207,7 +210,10 @@ export class StateSync {
   }
 }
 
-/** Returns the sidecar's address on the route to its client, which may have another network namespace. No packet is sent. */
+/**
+ * Returns the sidecar's address on the route to its client, which may have another network namespace. No packet
+ * is sent.
+ */
 async function addressTowards({ host, api }: SidecarConfig['client']): Promise<string> {
   const socket = createSocket('udp4')
   socket.connect(api, host)

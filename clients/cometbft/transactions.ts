@@ -36,7 +36,10 @@ export async function broadcast(calls: CometbftCalls, transactions: readonly Uin
   }))
 }
 
-/** Returns whether the node lacks an earlier transaction of the account, and so has not looked at the content of this one. */
+/**
+ * Returns whether the node lacks an earlier transaction of the account, and so has not looked at the content of
+ * this one.
+ */
 function lacksEarlier(reason: string): boolean {
   const [, expected, got] = WRONG_SEQUENCE.exec(reason) ?? []
   return Number(expected) < Number(got)

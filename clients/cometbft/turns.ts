@@ -8,7 +8,10 @@ export interface RankedValidator {
   readonly priority: bigint
 }
 
-/** Returns the proposer of the first round of the next height, and the priorities of that height. The set must not be empty. */
+/**
+ * Returns the proposer of the first round of the next height, and the priorities of that height. The set must not
+ * be empty.
+ */
 export function nextTurn(set: readonly RankedValidator[]): { proposer: string; set: RankedValidator[] } {
   const total = sum(set.map(({ power }) => power))
   const ranked = set.map(({ priority }) => priority).sort((a, b) => Number(a - b))

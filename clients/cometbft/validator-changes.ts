@@ -1,4 +1,5 @@
-// Changes the validators of CometBFT's built-in application kvstore, which takes a transaction with a key and its new power.
+// Changes the validators of CometBFT's built-in application kvstore, which takes a transaction with a key and its
+// new power.
 import type { ChangeRequest } from '../../api/experiment/validator-changes.ts'
 import type { ApiTarget } from '../observer/api-target.ts'
 import { validatorKeyOf } from '../observer/known-nodes.ts'

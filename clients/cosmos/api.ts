@@ -21,7 +21,10 @@ import { TRANSFERS_PER_REQUEST } from './preset/cosmos.ts'
  */
 const KEPT_RESULTS = 2_000
 
-/** Replaces the SDK's words for validators without power, which name a constant of its source, by the field that sets their stake. */
+/**
+ * Replaces the SDK's words for validators without power, which name a constant of its source, by the field that sets
+ * their stake.
+ */
 const withStakeAdvice = (reason: string): string =>
   reason.replace(
     /validator set is empty after InitGenesis.*/,

@@ -93,8 +93,8 @@ export function cosmosEffects(
 }
 
 /**
- * Returns the sequences after a transaction that has `used` these, each as `address/sequence`. Any other account that it
- * names as a sender may have signed in another way, as for an EVM, so its sequence is unknown.
+ * Returns the sequences after a transaction that has `used` these, each as `address/sequence`. Any other account that
+ * it names as a sender may have signed in another way, as for an EVM, so its sequence is unknown.
  */
 function sequenceChanges(used: readonly string[], events: readonly ChainEvent[], addresses: ReadonlySet<string>) {
   const changes = new Map<string, StateChange>()

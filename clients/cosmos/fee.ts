@@ -6,7 +6,10 @@ import { COIN } from './spec.ts'
 
 /** This is the default of the SDK's own commands. A transfer with the longest memo uses less than half of it. */
 export const TRANSFER_GAS_LIMIT = 200_000
-/** A price that a node names is a base fee, which may rise before the transfer is in a block. Ethereum's wallets also offer twice as much. */
+/**
+ * A price that a node names is a base fee, which may rise before the transfer is in a block. Ethereum's wallets also
+ * offer twice as much.
+ */
 const BASE_FEE_FACTOR = 2
 /**
  * This matches the list of coins after `required: `, after `fee for this tx is: `, or in `minimum global fee (1stake <
@@ -29,8 +32,8 @@ function multiplied(coin: string, factor: number, divisor = 1): Coin | undefined
 export const feeAtPrice = (price: string): Coin | undefined => multiplied(price, TRANSFER_GAS_LIMIT)
 
 /**
- * Returns the fee of a transfer from the refusal of a transaction with this gas, which names a sum or a price. Prefers a
- * denomination of which the accounts have funds.
+ * Returns the fee of a transfer from the refusal of a transaction with this gas, which names a sum or a price. Prefers
+ * a denomination of which the accounts have funds.
  */
 export function requiredFee(reason: string, funded: readonly string[], gas = TRANSFER_GAS_LIMIT): Coin | undefined {
   if (!ABOUT_FEE.test(reason)) return undefined

@@ -1,4 +1,5 @@
-// Sends transactions for the operators of validators. The chain's own program signs, because only it knows the type of their keys.
+// Sends transactions for the operators of validators. The chain's own program signs, because only it knows the type of
+// their keys.
 
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
@@ -77,7 +78,9 @@ export class Operators {
     return await show()
   }
 
-  /** Runs `tx` with these words and the key of an operator, and returns the id of the transaction once the pool has it. */
+  /**
+   * Runs `tx` with these words and the key of an operator, and returns the id of the transaction once the pool has it.
+   */
   async send(from: string, words: readonly string[]): Promise<string> {
     const first = await this.#attempt(from, words)
     const demandedFee = first.code === 0 ? undefined : requiredFee(first.raw_log, this.#facts.denoms)

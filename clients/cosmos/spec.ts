@@ -73,8 +73,8 @@ export const cosmosRules = [
 ]
 
 /**
- * The SDK's defaults of the parameters that the calendar and the verdict rest on, by module. Trellis writes them into a new genesis,
- * because a program may have others.
+ * The SDK's defaults of the parameters that the calendar and the verdict rest on, by module. Trellis writes them into a
+ * new genesis, because a program may have others.
  */
 export const USUAL_PARAMETERS = {
   staking: { unbonding_time: '1814400s' },
@@ -108,7 +108,10 @@ export const parameterIn = (context: Pick<PeriodContext, 'chain' | 'client'>, mo
 export const toleratedDowntimeFor = (signedShare: number): string | undefined =>
   signedShare >= 0 && signedShare <= 1 ? `${Number((100 - 100 * signedShare).toFixed(6))}%` : undefined
 
-/** Returns a period that is a parameter of a module. The SDK writes a duration in seconds with an `s`, and blocks in quotes. */
+/**
+ * Returns a period that is a parameter of a module. The SDK writes a duration in seconds with an `s`, and blocks
+ * in quotes.
+ */
 function parameter(
   module: string,
   name: string,

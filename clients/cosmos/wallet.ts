@@ -169,7 +169,8 @@ class CosmosWallet implements Wallet {
     const { block, transactions } = executed
     const { txs_results: results, ...blockEvents } = executed.results
     if ((results?.length ?? 0) !== transactions.length) return null
-    // No transaction explains a payment by the block itself, such as the end of an unbonding, so a replay must stop here.
+    // No transaction explains a payment by the block itself, such as the end of an unbonding, so a replay must
+    // stop here.
     if (Object.values(blockEvents).some(events => changesBalances(events, this.#followed))) return null
     const executions = transactions.map((bytes, index) => {
       const result = required(results?.[index], 'the result of transaction', index)

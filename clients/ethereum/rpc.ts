@@ -1,4 +1,5 @@
-// Asks an execution client of Ethereum over its JSON-RPC port, and over the engine port, which only consensus clients may use.
+// Asks an execution client of Ethereum over its JSON-RPC port, and over the engine port, which only consensus clients
+// may use.
 
 import { createHmac } from 'node:crypto'
 import { readFileSync, rmSync, statSync } from 'node:fs'

@@ -63,7 +63,9 @@ export interface BlockSeal {
 export const hasCommitSeals = (block: unknown): boolean =>
   [ISTANBUL_DIGEST, POLYBFT_DIGEST].includes(Object(block).mixHash)
 
-/** Returns the seal of a block of IBFT, QBFT or PolyBFT, as `eth_getBlockByNumber` gives it; undefined for any other. */
+/**
+ * Returns the seal of a block of IBFT, QBFT or PolyBFT, as `eth_getBlockByNumber` gives it; undefined for any other.
+ */
 export function readBftSeal(block: unknown): BlockSeal | undefined {
   const header = hasCommitSeals(block) && headerSchema.safeParse(block).data
   if (!header) return undefined

@@ -12,8 +12,9 @@ export const GETH_PIVOT_BLOCKS = 64
 export const LATER_FORKS = ['prague', 'osaka', 'bpo1', 'bpo2'] as const
 
 /**
- * Returns a fork that a calendar can put off, and the later ones with it. geth knows forks only by time. So one at a height gets
- * the time of the genesis plus a second for each block, and the node gives the blocks below it these times (ADR 21).
+ * Returns a fork that a calendar can put off, and the later ones with it. geth knows forks only by time. So one at a
+ * height gets the time of the genesis plus a second for each block, and the node gives the blocks below it these times
+ * (ADR 21).
  */
 const fork = (name: (typeof LATER_FORKS)[number], short?: number): PeriodSpec => ({
   field: 'at',

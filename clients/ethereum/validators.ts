@@ -68,7 +68,10 @@ export class EthereumValidators {
     return seal.consensus !== 'Clique' && seal.validators.length > 0 ? seal.validators : await this.listAfter(block)
   }
 
-  /** Returns the validators that the API lists for a block. Unlike its header, they may include the change that its vote has decided. */
+  /**
+   * Returns the validators that the API lists for a block. Unlike its header, they may include the change that its vote
+   * has decided.
+   */
   async listAfter(block: RawBlock): Promise<readonly string[] | undefined> {
     const seal = await this.sealOf(block)
     for (const method of seal ? listingMethods[seal.consensus] : []) {

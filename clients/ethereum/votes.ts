@@ -1,4 +1,5 @@
-// Votes a validator into the set of Clique, IBFT or QBFT, or out of it. A node casts the vote in each block that it makes.
+// Votes a validator into the set of Clique, IBFT or QBFT, or out of it. A node casts the vote in each block that
+// it makes.
 
 import { z } from 'zod'
 import type { ChangeRequest } from '../../api/experiment/validator-changes.ts'
@@ -27,7 +28,10 @@ export const PUBLIC_KEY = /^[0-9a-f]{64}$/
 /** Returns the address of the secp256k1 key that Trellis derives from one of its own public keys. */
 export const derivedAddress = (publicKey: string): string => ethereumAddress(nodeKey(publicKey))
 
-/** Returns the address with which a node seals. A chain uses either `{validator.key.secp256k1}` or `{key.secp256k1}` for all of them. */
+/**
+ * Returns the address with which a node seals. A chain uses either `{validator.key.secp256k1}` or `{key.secp256k1}` for
+ * all of them.
+ */
 export function sealerAddress(config: ObservedNode, node: string, members: readonly string[]): string {
   const key = validatorKeyOf(config, node)
   const known = [config.client.identities?.[node]?.validator ?? [], key].flat().find(text => ADDRESS.test(text))

@@ -9,7 +9,10 @@ export interface ApiProbe {
   readonly preset?: string
   /** The first request must give a value. The values together make the `ProbedNode`. */
   readonly requests: readonly [ValueRequest, ...ValueRequest[]]
-  /** At these ports, a refusal for lack of credentials suggests this API. They are also tried in a pod that declares none. */
+  /**
+   * At these ports, a refusal for lack of credentials suggests this API. They are also tried in a pod that
+   * declares none.
+   */
   readonly usualPorts: readonly number[]
   /** Whether its only blocks are the transactions that it gets. */
   readonly waitsForTransactions?: true

@@ -1,7 +1,7 @@
 // Keeps a node supplied with filler: transactions that do nothing but take room (ADR 22).
 //
-// The filler is one sequence, which the chain executes in its order. Heavy transactions keep the next blocks full, and light
-// ones pile up between them. So the backlog takes a known number of blocks, however large the mempool is.
+// The filler is one sequence, which the chain executes in its order. Heavy transactions keep the next blocks full, and
+// light ones pile up between them. So the backlog takes a known number of blocks, however large the mempool is.
 
 import type { FillerReport, FillerRequest } from '../../api/workload/generator.ts'
 import type { SendResult } from '../../api/workload/operations.ts'

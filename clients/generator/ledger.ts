@@ -11,7 +11,10 @@ const MAX_PENDING = 2_000
 const MAX_SHOWING = 10_000
 const MAX_SHOWN_VALUES = 64
 
-/** The values that a draft showed in its events, receipt or answer. A name consists of letters, digits, `_`, `.` and `-`. */
+/**
+ * The values that a draft showed in its events, receipt or answer. A name consists of letters, digits, `_`, `.`
+ * and `-`.
+ */
 export type ShownValues = Readonly<Record<string, string>>
 
 /** Thrown for a draft that can never be carried out, such as one with an unknown type. */
@@ -67,7 +70,8 @@ export class DraftLedger<Detail = undefined> {
   /**
    * Does the shared part of `TransactionGenerator.carryOut`. It calls `attempt` for one draft after the other, with its
    * placeholders filled, and notes the result. A draft waits while it needs one that has no outcome yet, or while an
-   * earlier one of its account waits. If `attempt` throws, the draft waits too, unless the error is an `ImpossibleDraft`.
+   * earlier one of its account waits. If `attempt` throws, the draft waits too, unless the error is
+   * an `ImpossibleDraft`.
    */
   async carryOut(
     drafts: readonly Draft[],
@@ -89,7 +93,9 @@ export class DraftLedger<Detail = undefined> {
     return steps
   }
 
-  /** Returns the lowest sequence of the account, from the one that the chain expects next, that no pending draft uses. */
+  /**
+   * Returns the lowest sequence of the account, from the one that the chain expects next, that no pending draft uses.
+   */
   nextSequence(account: number, onChain: number): number {
     const taken = new Set(this.pending.filter(({ draft }) => draft.from === account).map(({ sequence }) => sequence))
     let sequence = onChain

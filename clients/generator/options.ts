@@ -64,7 +64,9 @@ export function explainUnmatched(
   return undefined
 }
 
-/** Returns the name with as many parts as the pattern has: its beginning if the pattern ends in `.*`, and else its end. */
+/**
+ * Returns the name with as many parts as the pattern has: its beginning if the pattern ends in `.*`, and else its end.
+ */
 function writtenLike(pattern: string, name: string): string {
   const count = pattern.split('.').length
   const parts = name.split('.')

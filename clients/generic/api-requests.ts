@@ -69,7 +69,8 @@ export class ApiRequests {
 
   /**
    * Sends the request at `field`, a path below `exec`.
-   * @throws ContractError for a mistake in the file, ClientRefusal, AbsentItem, or Error when the client is silent or not ready
+   * @throws ContractError for a mistake in the file, ClientRefusal, AbsentItem, or Error when the client is silent or
+   * not ready
    */
   async send(field: string, request: ApiRequest, options: SendOptions = {}): Promise<Reply> {
     const { variables = {} } = options

@@ -1,5 +1,6 @@
-// The functions with which a JSONata expression computes with whole numbers of any size (docs/guides/json-apis.md#large-numbers).
-// JSONata takes a large integer for an object, which suits `=`, `in`, `&` and `$string`. rounding-guard.ts refuses all other uses.
+// The functions with which a JSONata expression computes with whole numbers of any size
+// (docs/guides/json-apis.md#large-numbers). JSONata takes a large integer for an object, which suits `=`, `in`, `&` and
+// `$string`. rounding-guard.ts refuses all other uses.
 import type { Expression } from 'jsonata'
 import { exactInteger, exactNumber, isLargeInteger, parseExactJson } from '../../foundation/json/exact-json.ts'
 import { loadJsonata } from '../../foundation/json/load-jsonata.cjs'
@@ -11,7 +12,10 @@ const builtIns = new Map<string, Expression>()
 const builtIn = (text: string, a: unknown, b?: unknown): Promise<unknown> =>
   builtIns.getOrInsertComputed(text, () => loadJsonata()(text)).evaluate(undefined, { a, b })
 
-/** Returns the digits of a decimal number, and those that its exponent leaves after the point; undefined for any other text. */
+/**
+ * Returns the digits of a decimal number, and those that its exponent leaves after the point; undefined for any
+ * other text.
+ */
 function splitDecimal(text: string): { digits: string; afterPoint: string } | undefined {
   const [, whole, fraction = '', exponent = '0'] = /^-?(\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i.exec(text) ?? []
   if (whole === undefined) return undefined

@@ -1,4 +1,5 @@
-// Sends the requests of `api.compare`, whose answers about a block must be the same everywhere (docs/guides/json-apis.md).
+// Sends the requests of `api.compare`, whose answers about a block must be the same
+// everywhere (docs/guides/json-apis.md).
 
 import type { ApiSurvey } from '../observer/api-survey.ts'
 import type { ApiClient } from '../observer/api-target.ts'

@@ -1,4 +1,5 @@
-// The parts of a wallet that the file describes: `exec.submit`, `exec.lookup` and `exec.read` (docs/guides/workload.md).
+// The parts of a wallet that the file describes: `exec.submit`, `exec.lookup` and
+// `exec.read` (docs/guides/workload.md).
 
 import type { LookupRequest, ReadRequest } from '../../api/client/client-api.ts'
 import { type QueryResult, unknownAfter } from '../../api/workload/operations.ts'
@@ -23,7 +24,9 @@ const COMMANDS_A_SECOND = 2
 /** Values are cut to this length. A longer one cannot be the workload's, and its beginning is enough to show that. */
 const MAX_VALUE_CHARS = 256
 
-/** Returns the wallet of the client's API with the parts that the file replaces. A load writes other keys than a run. */
+/**
+ * Returns the wallet of the client's API with the parts that the file replaces. A load writes other keys than a run.
+ */
 export function mappedWallet(parts: ChainApiParts, isLoad: boolean, base: Wallet = idleWallet): Wallet {
   const { submit, lookup, read } = parts.config.client
   const requests = new ApiRequests(parts.config.client)

@@ -1,4 +1,5 @@
-// Refuses what JSONata would get wrong for a whole number above 2^53, and names the function of exact-arithmetic.ts to use (ADR 24).
+// Refuses what JSONata would get wrong for a whole number above 2^53, and names the function of exact-arithmetic.ts to
+// use (ADR 24).
 import type { Expression } from 'jsonata'
 import { isLargeInteger, isRounded } from '../../foundation/json/exact-json.ts'
 import { type SyntaxNode, syntaxNodesOf } from '../../foundation/json/jsonata-syntax.ts'

@@ -14,7 +14,9 @@ import { needsAnswer, wrongExpression } from './expressions.ts'
 import { readMappedField } from './mapped-api.ts'
 
 const MAX_RUNNING_COMMANDS = 8
-/** A wallet's command starts, decrypts its key and asks for fees before it sends, so it takes longer than one request. */
+/**
+ * A wallet's command starts, decrypts its key and asks for fees before it sends, so it takes longer than one request.
+ */
 const COMMAND_WITHIN_MS = 10_000
 /** With these statuses a server says that it has not acted. Any other error may come after the execution. */
 const REFUSING_STATUSES: readonly number[] = [400, 413, 422, 429]

@@ -102,7 +102,9 @@ export interface ChainApi {
   readonly reportsBlocks: boolean
   /** Whether `start` gives the client its first blocks, and must be done before the client has peers. */
   readonly seedsChain?: boolean
-  /** Whether a height may have no block. `blocks` then takes a range of any width, and may return only its first blocks. */
+  /**
+   * Whether a height may have no block. `blocks` then takes a range of any width, and may return only its first blocks.
+   */
   readonly maySkipHeights?: true
   /** Whether hashes and ids may have any notation. Otherwise they have 64 lowercase hex digits. */
   readonly hasOwnNotation?: true
@@ -147,8 +149,8 @@ export interface ChainApi {
   /** Returns a wallet with the accounts of the runs, or with those of this node's share of `spec.load`. */
   wallet?(load?: ClientLoad): Wallet
   /**
-   * Loads the family's generator and returns a new one, which is funded by an account of `wallet()`. The observer keeps it
-   * for a whole run, also when the client restarts, so it must not depend on `start` or on what this API has read.
+   * Loads the family's generator and returns a new one, which is funded by an account of `wallet()`. The observer keeps
+   * it for a whole run, also when the client restarts, so it must not depend on `start` or on what this API has read.
    */
   readonly generator?: () => Promise<TransactionGenerator>
   /**
@@ -180,7 +182,10 @@ export interface ChainApi {
    * Returns what is wrong if this line of the client's output says that it has crashed although its process lives on.
    */
   crashIn?(line: string): string | undefined
-  /** Returns the reason for which the client's process ended, with the field of the Testnet that corrects it, if there is one. */
+  /**
+   * Returns the reason for which the client's process ended, with the field of the Testnet that corrects it, if there
+   * is one.
+   */
   withAdvice?(reason: string): string
   /**
    * Resolves when the client is set up. Until the signal aborts, it tries to call `onBlock` soon after each new block.

@@ -3,7 +3,9 @@
 /** A time may be this much older than the moment at which it was read, because a block has the time of its slot. */
 const MAX_AGE_MS = 2_000
 
-/** A time that the client wrote. It read its clock between `from` and `to`, which are true times, or a little earlier. */
+/**
+ * A time that the client wrote. It read its clock between `from` and `to`, which are true times, or a little earlier.
+ */
 export interface ClientTime {
   readonly time: number
   /** The precision of the time: the fraction that the client left out is below this. */

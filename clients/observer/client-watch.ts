@@ -360,7 +360,8 @@ export class ClientWatch {
     this.#firstAnswer.resolve()
     // A lower finalized block is stored immediately, so that it shows even if the rest of the poll fails.
     const kept = finalized && height < Math.min(finalized.height, this.head?.height ?? 0) ? head : finalized
-    // A client may count a block that it has failed to store, as CometBFT does. It then names no head, but has lost nothing.
+    // A client may count a block that it has failed to store, as CometBFT does. It then names no head, but has
+    // lost nothing.
     const hasOnlyCounted = !head && height >= (this.head?.height ?? 1)
     if (!hasOnlyCounted && (kept?.height ?? 0) < (this.finalized?.height ?? 0)) this.finalized = kept
     const isNew = hash !== undefined && hash !== this.head?.hash

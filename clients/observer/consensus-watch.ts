@@ -1,5 +1,5 @@
-// Asks a client for its consensus round while its head stands still. The round only explains a halt, so the query runs beside the
-// polls, and its failure does not make the node silent.
+// Asks a client for its consensus round while its head stands still. The round only explains a halt, so the query runs
+// beside the polls, and its failure does not make the node silent.
 import type { ConsensusRound } from '../../api/observing/observation.ts'
 import type { ChainApi } from './chain-api.ts'
 import type { ObservedNode } from './observed-node.ts'

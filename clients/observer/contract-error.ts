@@ -1,6 +1,6 @@
 /**
- * The client has answered, but the answer breaks the contract of docs/guides/own-client.md, so its adapter must be corrected. Any other error
- * means that the client does not answer yet. The message names the field and the fix.
+ * The client has answered, but the answer breaks the contract of docs/guides/own-client.md, so its adapter must be
+ * corrected. Any other error means that the client does not answer yet. The message names the field and the fix.
  */
 export class ContractError extends Error {
   /** The path of the field, such as `blocks.0.time`; empty for the whole answer. */

@@ -34,7 +34,9 @@ export interface JsonRequestOptions {
 export const onWalletConnections = async <T>(work: () => Promise<T>): Promise<T> =>
   await chosenAgents.run(walletAgents, work)
 
-/** Runs `work` on connections of its own. Sends may wait for a block, and must not keep the wallet's queries waiting. */
+/**
+ * Runs `work` on connections of its own. Sends may wait for a block, and must not keep the wallet's queries waiting.
+ */
 export const onSendConnections = async <T>(work: () => Promise<T>): Promise<T> =>
   await chosenAgents.run(sendAgents, work)
 
@@ -83,7 +85,10 @@ async function exchangeJson(target: ApiTarget, body: string | undefined, limits:
   return json
 }
 
-/** Sends a POST request, or without a body a GET request. @throws ContractError when the client refuses the credentials */
+/**
+ * Sends a POST request, or without a body a GET request.
+ * @throws ContractError when the client refuses the credentials
+ */
 export async function exchangeText(target: ApiTarget, body: string | undefined, limits: JsonRequestOptions) {
   const answer = await send(target, body === undefined ? 'GET' : 'POST', body, limits)
   if (answer.status !== 401 && answer.status !== 403) return answer

@@ -40,7 +40,9 @@ export async function callRpc(
   return result
 }
 
-/** Sends the calls in one batch, and singly those that its answer lacks. Returns a result for each, as `callRpc` does. */
+/**
+ * Sends the calls in one batch, and singly those that its answer lacks. Returns a result for each, as `callRpc` does.
+ */
 export function callTogether(target: ApiTarget, calls: readonly RpcCall[], options: JsonRequestOptions) {
   const requests = calls.map((call, id) => ({ jsonrpc: '2.0' as const, id, ...call, params: call.params as object }))
   // A node or a proxy may refuse batches in any way.

@@ -68,7 +68,8 @@ export class Production {
     const { api, schedule } = this.#parts
     await api.untilProducing?.(signal)
     for (let dueAt = performance.now(); !signal.aborted; ) {
-      // Miners find blocks at random times. The time of a request counts towards the wait, but no burst follows a stall.
+      // Miners find blocks at random times. The time of a request counts towards the wait, but no burst follows
+      // a stall.
       const gapMs = schedule.isRegular ? schedule.everyMs : -Math.log(1 - Math.random()) * schedule.everyMs
       // Once blocks come, a single refusal must not change their pace.
       const isRetry = this.#hasProduced ? this.problem !== undefined : this.#refusals !== undefined

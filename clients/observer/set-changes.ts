@@ -9,7 +9,10 @@ export class SetChanges {
   #fromHeight: number | undefined
   #wasAnnounced = false
 
-  /** Takes each new block in order, with the client's newest set. Returns the block, marked if it is the first to show a change. */
+  /**
+   * Takes each new block in order, with the client's newest set. Returns the block, marked if it is the first to show
+   * a change.
+   */
   mark<Each extends Block>(block: Each, set: ValidatorSet | undefined): Each {
     const isNew = set !== undefined && set.fromHeight !== this.#fromHeight && block.height >= set.fromHeight
     const isChange = isNew && this.#fromHeight !== undefined && !this.#wasAnnounced

@@ -36,7 +36,9 @@ export interface ClientNode<Port extends string = never> {
     readonly blockIntervalMs: number
     readonly maxBlockBytes: number
     readonly validators: readonly { readonly name: string; readonly publicKey: string; readonly weight: number }[]
-    /** The private keys of all accounts that send `spec.load`, which the genesis has to fund. Any curve can use them. */
+    /**
+     * The private keys of all accounts that send `spec.load`, which the genesis has to fund. Any curve can use them.
+     */
     readonly loadKeys: readonly string[]
   }
   /** This is present if some nodes of the testnet start from a snapshot. */
@@ -144,18 +146,23 @@ export interface Client<Port extends string = never> {
   readonly udp?: readonly string[]
   /** The names of the ports besides `p2p` at which the client dials its peers. Relays carry neither these nor UDP. */
   readonly peerPorts?: readonly string[]
-  /** Whether its launch listens for peers at `peerHost`, so that `listen.host` can stay on loopback, behind the filter of closed methods. */
+  /**
+   * Whether its launch listens for peers at `peerHost`, so that `listen.host` can stay on loopback, behind the filter
+   * of closed methods.
+   */
   readonly takesPeerHost?: true
   /** The template in which the client's settings name a peer, such as `{id}@{host}:{port}`. */
   readonly peer?: string
   /**
-   * The URLs that applications use, with `{host}`, `{port.NAME}` and `{password}`. Prometheus scrapes `metrics`. Only their ports
-   * are open to other pods, and a URL is not published while nothing listens at its port.
+   * The URLs that applications use, with `{host}`, `{port.NAME}` and `{password}`. Prometheus scrapes `metrics`. Only
+   * their ports are open to other pods, and a URL is not published while nothing listens at its port.
    */
   readonly endpoints: Endpoints
   /** The ports that only some programs have, each with the parameter that the nodes of such a program report. */
   readonly portConditions?: Readonly<Record<string, string>>
-  /** The JSON-RPC methods that other pods may not call at `rpc` and `websocket`: names, or prefixes that end with `*`. */
+  /**
+   * The JSON-RPC methods that other pods may not call at `rpc` and `websocket`: names, or prefixes that end with `*`.
+   */
   readonly closedMethods?: readonly string[]
   /** The id of its chain, unless a node reports the parameter `chainId`. Default: the name of the testnet. */
   readonly chainId?: string

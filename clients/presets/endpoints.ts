@@ -49,7 +49,9 @@ export function endpointPorts({ ports, endpoints }: Pick<Client, 'ports' | 'endp
   return Object.fromEntries(Object.entries(ports).filter(([name]) => used.has(name)))
 }
 
-/** Returns where Prometheus finds the client's own metrics; undefined when it has none that are served over plain HTTP. */
+/**
+ * Returns where Prometheus finds the client's own metrics; undefined when it has none that are served over plain HTTP.
+ */
 export function metricsEndpoint({ endpoints }: Pick<Client, 'endpoints'>): { port: string; path: string } | undefined {
   const [, port, path] = /^http:\/\/\{host\}:\{port\.([^}]+)\}(\/[^?]*)?$/.exec(endpoints.metrics ?? '') ?? []
   return port === undefined ? undefined : { port, path: path ?? '/' }

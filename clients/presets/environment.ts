@@ -13,7 +13,10 @@ const NOT_INHERITED = [
   'XDG_STATE_HOME',
 ]
 
-/** Returns the changes of the environment for a client and for the commands that query it, which may look for its files in `HOME`. */
+/**
+ * Returns the changes of the environment for a client and for the commands that query it, which may look for its files
+ * in `HOME`.
+ */
 export const clientEnvironment = (
   dataDir: string,
   { env, entrypoint }: Partial<Pick<ClientConfig, 'env' | 'entrypoint'>>,

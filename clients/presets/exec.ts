@@ -32,7 +32,9 @@ export function anyProgram(settings: { readonly exec?: ExecSettings | undefined 
   return hasApi ? withApi : { ...withApi, endpoints: {} }
 }
 
-/** Returns the content of `CHAIN_FILE`. `secp256k1Of` gives the compressed public key that belongs to an ed25519 one. */
+/**
+ * Returns the content of `CHAIN_FILE`. `secp256k1Of` gives the compressed public key that belongs to an ed25519 one.
+ */
 export const chainDocument = (chain: ClientNode['chain'], secp256k1Of: (publicKey: string) => string) => ({
   chain: chain.id,
   time: new Date(chain.genesisTime).toISOString(),

@@ -72,8 +72,9 @@ export class ClientFolder {
   }
 
   /**
-   * Writes the configuration. A file of the setup takes the place of the preset's, and `client.files` changes either. Other files
-   * of the setup are written only when they are missing, because they may hold state, such as what a validator has signed.
+   * Writes the configuration. A file of the setup takes the place of the preset's, and `client.files` changes either.
+   * Other files of the setup are written only when they are missing, because they may hold state, such as what a
+   * validator has signed.
    * @throws ConfigError for a path or a change that does not fit
    */
   async writeFiles(): Promise<void> {

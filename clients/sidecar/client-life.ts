@@ -278,7 +278,8 @@ export class ClientLife {
     // Trellis' own node reports what its store had, however late its execution client answers.
     const ofOwnNode = consensus && { ranOut: false }
     void hold.then(held => {
-      // A fault may end the client right after its first answer, and the judge needs the start of each process that has answered.
+      // A fault may end the client right after its first answer, and the judge needs the start of each process that
+      // has answered.
       if (signal.aborted && !hasAnswered()) return
       this.#events.emit({ ...start, ...held, ...ofOwnNode, ...this.#client.priority })
     })
@@ -304,7 +305,10 @@ export class ClientLife {
     if (!signal.aborted) await this.#parts.node.askTracer('preparing 0')
   }
 
-  /** Sets the phase in the tracer. Each new block then sets `run` anew, so that the tracer counts the blocks in which a call comes. */
+  /**
+   * Sets the phase in the tracer. Each new block then sets `run` anew, so that the tracer counts the blocks in which a
+   * call comes.
+   */
   #setPhaseUntilNewBlock(phase: 'start' | 'catch-up'): void {
     if (this.#stopped.signal.aborted) return
     this.#setPhase(phase)

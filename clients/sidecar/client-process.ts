@@ -282,7 +282,10 @@ export class ClientProcess {
   }
 }
 
-/** Returns the fields of the log line that shows the user how the client is run: its commands, and the files written at every start. */
+/**
+ * Returns the fields of the log line that shows the user how the client is run: its commands, and the files written at
+ * every start.
+ */
 export const launchFields = ({ client, dataDir }: ClientProcessParts['config']) => ({
   client: client.name,
   command: client.command.join(' '),

@@ -1,5 +1,6 @@
 // The process that supervises and observes clients. `main.ts --config FILE...` is the first process of a client's pod.
-// With `--shared` it serves all clients of a testnet on one machine (shared.ts), and with `--observe` it only reads a selected pod.
+// With `--shared` it serves all clients of a testnet on one machine (shared.ts), and with `--observe` it only reads a
+// selected pod.
 import { IMAGE_ENV_VARIABLE } from '../../api/cluster/pod-layout.ts'
 import { configFiles } from '../../runtime/config.ts'
 import { podTracer } from '../../runtime/supervisor/containers/spawn.ts'

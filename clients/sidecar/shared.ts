@@ -1,5 +1,5 @@
-// The process that supervises and observes all clients of a testnet on one machine. local/supervisor/sidecars.ts starts and calls
-// it. It runs in the testnet's namespaces, but the pids in its calls are the machine's.
+// The process that supervises and observes all clients of a testnet on one machine. local/supervisor/sidecars.ts starts
+// and calls it. It runs in the testnet's namespaces, but the pids in its calls are the machine's.
 
 import { fstatSync, openSync, readFileSync, writeSync } from 'node:fs'
 import type { Server } from 'node:net'

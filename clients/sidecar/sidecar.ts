@@ -208,7 +208,9 @@ export class Sidecar {
     }
   }
 
-  /** Returns the handler of a port. As with a built-in node, a request waits during a pause and fails while it is down. */
+  /**
+   * Returns the handler of a port. As with a built-in node, a request waits during a pause and fails while it is down.
+   */
   #handler(port: keyof PortHandlers): RequestListener {
     return async (request, response) => {
       const isForRelays = port === 'admin' && request.url?.startsWith(RELAY_ROWS_ROUTE)

@@ -8,7 +8,10 @@ export type Listener = Pick<SocketEntry, 'localHost' | 'localPort'>
 
 const ANY_ADDRESS = '0.0.0.0'
 
-/** Returns what is wrong. `listeners` are the client's open TCP ports as far as they are known, and `error` is that of the last query. */
+/**
+ * Returns what is wrong. `listeners` are the client's open TCP ports as far as they are known, and `error` is that of
+ * the last query.
+ */
 export function explainSilence(client: Client, listeners: readonly Listener[], error: string): string {
   const { name, host, api } = client
   const field = client.watch ? 'watch' : 'status'

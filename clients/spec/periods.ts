@@ -1,4 +1,5 @@
-// How a family declares the periods and forks of its chain. api/testnet/preset-calendar.ts makes a calendar of that (ADR 21).
+// How a family declares the periods and forks of its chain. api/testnet/preset-calendar.ts makes a calendar of that
+// (ADR 21).
 
 type Fields = Readonly<Record<string, unknown>>
 

@@ -1,5 +1,5 @@
-// What a family of clients declares in its spec.ts. The schema of a Testnet and its checks are built from that, so these
-// files lie below api/ and import nothing of it (ADR 1).
+// What a family of clients declares in its spec.ts. The schema of a Testnet and its checks are built from that, so
+// these files lie below api/ and import nothing of it (ADR 1).
 
 import type { PeriodSpecs } from './periods.ts'
 
@@ -65,7 +65,9 @@ export interface ApiSpec {
   readonly isReadOnly?: true
   /** Whether `finality.checkpointInterval` is the length of its epochs. */
   readonly hasEpochs?: true
-  /** A regular expression for the panics that are part of its server's design. It is an exception of the alarm `panic`. */
+  /**
+   * A regular expression for the panics that are part of its server's design. It is an exception of the alarm `panic`.
+   */
   readonly intendedPanic?: string
   /** A wipe keeps these paths of a client that makes its own files: its keys, and what prevents a second signature. */
   readonly keep?: readonly string[]
@@ -83,7 +85,9 @@ export interface ApiSpec {
   }) => string | false
   /** Whether another build may accept Trellis' transactions although its application has no use for them. */
   readonly guessesTransactions?: true
-  /** Whether its reader takes the state root from the header of a block, because the API does not show the node's own. */
+  /**
+   * Whether its reader takes the state root from the header of a block, because the API does not show the node's own.
+   */
   readonly readsRootFromHeader?: true
   /** Whether its reader has a generator of transactions, or has one only if the file has `exec.accounts`. */
   readonly hasGenerator?: true | 'with-accounts'

@@ -1,5 +1,5 @@
-// PromQL selectors for the metrics of the catalogue, with the variables of the dashboards. Unknown metrics and labels do not
-// compile, nor does the rate of anything but a counter.
+// PromQL selectors for the metrics of the catalogue, with the variables of the dashboards. Unknown metrics and labels
+// do not compile, nor does the rate of anything but a counter.
 import type { AgentMetrics } from '../../api/metrics/agent.ts'
 import type { NodeMetrics } from '../../api/metrics/node.ts'
 import type { OperatorMetrics } from '../../api/metrics/operator.ts'

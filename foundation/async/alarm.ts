@@ -1,6 +1,8 @@
 // A timer that fires at a given time of the clock, even if that is weeks away or the clock is set meanwhile.
 
-/** How often the clock is checked, because it may be set and the machine may sleep. Node's timers last 24 days at most. */
+/**
+ * How often the clock is checked, because it may be set and the machine may sleep. Node's timers last 24 days at most.
+ */
 const POLL_MS = 60_000
 
 export interface AlarmOptions {

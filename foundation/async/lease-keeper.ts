@@ -6,7 +6,10 @@ interface KeeperOptions<Held> extends AlarmOptions {
   undo(held: Held, key: string): unknown
   /** If `undo` fails, the keeper retries it after this time. By default it does not retry. */
   readonly retryMs?: number
-  /** Queues an expiry behind the owner's other changes. If one of those changes renews the lease, the expiry does nothing. */
+  /**
+   * Queues an expiry behind the owner's other changes. If one of those changes renews the lease, the expiry
+   * does nothing.
+   */
   inTurn?(expire: () => Promise<void>, key: string): Promise<void>
   /** Gets the error of an `undo` that no caller waits for. By default it is an unhandled rejection. */
   readonly onError?: (error: unknown) => void
@@ -19,8 +22,8 @@ interface Lease<Held> {
 }
 
 /**
- * Keeps one lease for each key, and calls `undo` when a lease expires without a renewal. The code that owns the keeper applies the
- * faults and bounds their number. `Held` is the data that it needs to undo one fault.
+ * Keeps one lease for each key, and calls `undo` when a lease expires without a renewal. The code that owns the keeper
+ * applies the faults and bounds their number. `Held` is the data that it needs to undo one fault.
  */
 export class LeaseKeeper<Held = undefined> {
   readonly #options: KeeperOptions<Held>
@@ -40,7 +43,10 @@ export class LeaseKeeper<Held = undefined> {
     return this.#leases.get(key)?.held
   }
 
-  /** Begins or renews a lease. `until` is a time of the keeper's clock in milliseconds. Without it, only `end` ends the lease. */
+  /**
+   * Begins or renews a lease. `until` is a time of the keeper's clock in milliseconds. Without it, only `end` ends
+   * the lease.
+   */
   keep(key: string, held: Held, until?: number): void {
     const { inTurn = expire => expire(), onError } = this.#options
     const lease: Lease<Held> & { cancel?: () => void } = { key, held, until }
@@ -74,7 +80,10 @@ export class LeaseKeeper<Held = undefined> {
     this.#leases.delete(key)
   }
 
-  /** Stops all timers, so that no lease expires. The leases stay listed, so that the owner can end them or hand them over. */
+  /**
+   * Stops all timers, so that no lease expires. The leases stay listed, so that the owner can end them or hand
+   * them over.
+   */
   stop(): void {
     this.#isStopped = true
     for (const { cancel } of this.#leases.values()) cancel?.()

@@ -1,5 +1,5 @@
-// Limits rates with the generic cell rate algorithm (ITU-T I.371), which behaves like a token bucket. It stores one number for
-// each key, the "theoretical arrival time": the time at which the bucket of that key will be full again.
+// Limits rates with the generic cell rate algorithm (ITU-T I.371), which behaves like a token bucket. It stores one
+// number for each key, the "theoretical arrival time": the time at which the bucket of that key will be full again.
 import { dropOldest } from '../bounded-map.ts'
 
 export interface Rate {
@@ -10,8 +10,8 @@ export interface Rate {
 }
 
 /**
- * Limits the rate of each key separately. It remembers at most `maxKeys` keys and forgets the least recently used one first.
- * A key that was forgotten gets its whole burst again.
+ * Limits the rate of each key separately. It remembers at most `maxKeys` keys and forgets the least recently used one
+ * first. A key that was forgotten gets its whole burst again.
  */
 export class RateLimiter<Key> {
   readonly #intervalMs: number
@@ -30,14 +30,19 @@ export class RateLimiter<Key> {
     return this.#arrivals.size
   }
 
-  /** Takes `cost` items if the limit allows it. Otherwise returns false and changes nothing. `now` is in milliseconds. */
+  /**
+   * Takes `cost` items if the limit allows it. Otherwise returns false and changes nothing. `now` is in milliseconds.
+   */
   take(key: Key, now: number, cost = 1): boolean {
     if (this.waitMs(key, now, cost) > 0) return false
     this.book(key, now, cost)
     return true
   }
 
-  /** Returns the milliseconds until `cost` items can be taken, or 0 if they can be taken now. A cost above the burst never can. */
+  /**
+   * Returns the milliseconds until `cost` items can be taken, or 0 if they can be taken now. A cost above the burst
+   * never can.
+   */
   waitMs(key: Key, now: number, cost: number): number {
     return Math.max(0, this.#arrival(key, now, cost) - now - this.#toleranceMs)
   }

@@ -1,4 +1,5 @@
-// JSON whose whole numbers keep all their digits. Amounts are often above 2^53, where a double makes different ones equal.
+// JSON whose whole numbers keep all their digits. Amounts are often above 2^53, where a double makes different
+// ones equal.
 import { required } from '../required.ts'
 
 /** A whole number that is too large for a double to hold exactly. `JSON.stringify` writes it as a number. */
@@ -12,7 +13,10 @@ export const { rawJSON, isRawJSON: isLargeInteger } = JSON as unknown as {
   isRawJSON(value: unknown): value is LargeInteger
 }
 
-/** Matches a text that may contain a large number. Only such a text gets a reviver, which makes parsing several times slower. */
+/**
+ * Matches a text that may contain a large number. Only such a text gets a reviver, which makes parsing several
+ * times slower.
+ */
 const MAY_BE_LARGE = /(?<![\w".])\d(\d{15}|[\d.]*e)/i
 
 /** The large integers that are in use. An entry is deleted when its integer is garbage-collected. */
@@ -51,7 +55,10 @@ export function exactNumber(source: string): number | LargeInteger {
   return exactInteger(shift < 0 ? digits / 10n ** -shift : digits * 10n ** shift)
 }
 
-/** Parses JSON, and returns each large whole number in it as a `LargeInteger`. @throws SyntaxError if the text is not JSON */
+/**
+ * Parses JSON, and returns each large whole number in it as a `LargeInteger`.
+ * @throws SyntaxError if the text is not JSON
+ */
 export const parseExactJson = (text: string): unknown =>
   MAY_BE_LARGE.test(text)
     ? JSON.parse(text, (_, value, context?: { source?: string }) =>

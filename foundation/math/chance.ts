@@ -22,7 +22,9 @@ export class Chance {
     return low + Math.floor(this.rng() * (high - low + 1))
   }
 
-  /** Returns a number between `low` and `high`, with each order of magnitude equally likely. Both ends must be above 0. */
+  /**
+   * Returns a number between `low` and `high`, with each order of magnitude equally likely. Both ends must be above 0.
+   */
   logarithmic(low: number, high: number): number {
     return low * (high / low) ** this.rng()
   }
@@ -33,7 +35,9 @@ export class Chance {
     return items[Math.floor(this.rng() * items.length)]!
   }
 
-  /** Returns the time until the next event of a Poisson process, in the unit of `mean`. It is exponentially distributed. */
+  /**
+   * Returns the time until the next event of a Poisson process, in the unit of `mean`. It is exponentially distributed.
+   */
   wait(mean: number): number {
     return -mean * Math.log(1 - this.rng())
   }

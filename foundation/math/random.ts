@@ -15,8 +15,8 @@ export function seededRng(seed: string): Rng {
 }
 
 /**
- * Returns a faster generator for this seed. It is sfc32, a small generator with 128 bits of state (C. Doty-Humphrey, PractRand). A simulation
- * draws so many numbers that the hashes of `seededRng` are too slow for it.
+ * Returns a faster generator for this seed. It is sfc32, a small generator with 128 bits of state (C. Doty-Humphrey,
+ * PractRand). A simulation draws so many numbers that the hashes of `seededRng` are too slow for it.
  */
 export function fastRng(seed: string): Rng {
   const start = seededRng(seed)

@@ -15,7 +15,10 @@ export function poissonAtMost(count: number, mean: number): number {
 /** Returns the probability of at least `count` events of a Poisson process with this mean. */
 export const poissonAtLeast = (count: number, mean: number): number => 1 - poissonAtMost(Math.ceil(count) - 1, mean)
 
-/** Returns the probability that Student's t with whole degrees of freedom exceeds a value (Abramowitz and Stegun 26.7.3 and 26.7.4). */
+/**
+ * Returns the probability that Student's t with whole degrees of freedom exceeds a value (Abramowitz and Stegun 26.7.3
+ * and 26.7.4).
+ */
 export function studentAbove(t: number, degrees: number): number {
   const angle = Math.atan(t / Math.sqrt(degrees))
   const isOdd = degrees % 2 === 1
@@ -33,8 +36,8 @@ export const meanOf = (values: readonly number[]): number =>
   values.reduce((sum, value) => sum + value, 0) / values.length
 
 /**
- * Splits the values into batches of `size`, and returns the mean of each complete batch. If the values follow a pattern with that
- * period, such as the turns of validators, a test uses these means in place of the values.
+ * Splits the values into batches of `size`, and returns the mean of each complete batch. If the values follow a pattern
+ * with that period, such as the turns of validators, a test uses these means in place of the values.
  */
 export const batchMeans = (values: readonly number[], size: number): number[] =>
   Array.from({ length: Math.floor(values.length / Math.max(1, size)) }, (_, batch) =>

@@ -8,14 +8,17 @@ const Z_95 = 1.96
 export interface Trend {
   /** The change of `value` for each unit of `at`. */
   readonly slope: number
-  /** Its 95 % confidence interval, if the errors of the points are independent. With up to four points it is the range of all slopes. */
+  /**
+   * Its 95 % confidence interval, if the errors of the points are independent. With up to four points it is the range
+   * of all slopes.
+   */
   readonly low: number
   readonly high: number
 }
 
 /**
- * Estimates the slope as the median of the slopes between all pairs of points (Theil and Sen, with the interval of Sen 1968).
- * Returns undefined unless two points have different times. It takes quadratic time.
+ * Estimates the slope as the median of the slopes between all pairs of points (Theil and Sen, with the interval of Sen
+ * 1968). Returns undefined unless two points have different times. It takes quadratic time.
  */
 export function trendOf(points: readonly { readonly at: number; readonly value: number }[]): Trend | undefined {
   const slopes = points.flatMap((a, index) =>

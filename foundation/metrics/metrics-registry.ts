@@ -1,5 +1,5 @@
-// Registers the metrics of a catalogue with prom-client, for all processes. Names and labels that are not in the catalogue do not
-// compile.
+// Registers the metrics of a catalogue with prom-client, for all processes. Names and labels that are not in the
+// catalogue do not compile.
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client'
 import type { MetricDefinition, MetricDefinitions } from './metric-definition.ts'
 
@@ -31,7 +31,10 @@ export interface MetricsRegistry<M extends MetricDefinitions> {
   stop(): void
 }
 
-/** prom-client samples the delay of the event loop at this interval. We do not use the result, and each sample wakes an idle process. */
+/**
+ * prom-client samples the delay of the event loop at this interval. We do not use the result, and each sample wakes an
+ * idle process.
+ */
 const LOOP_RESOLUTION_MS = 60_000
 
 export interface RegisterOptions {
@@ -41,7 +44,10 @@ export interface RegisterOptions {
   readonly ofProcess?: boolean
 }
 
-/** Registers the metrics of one process in a new registry. If the process has several catalogues, merge them into one object. */
+/**
+ * Registers the metrics of one process in a new registry. If the process has several catalogues, merge them into
+ * one object.
+ */
 export function registerMetrics<M extends MetricDefinitions>(
   definitions: M,
   { labels = {}, ofProcess = false }: RegisterOptions = {},

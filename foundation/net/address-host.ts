@@ -1,20 +1,24 @@
-// Finds the host and the network group of a peer's address. A node limits its connections per host, and spreads them over groups.
+// Finds the host and the network group of a peer's address. A node limits its connections per host, and spreads them
+// over groups.
 import { required } from '../required.ts'
 
 /** Where a machine has one loopback address, all nodes of a testnet share it, and limits per host would refuse them. */
 const sharedHosts: ReadonlySet<string> = new Set(['127.0.0.1', '::1', 'localhost'])
 export const isShared = (host: string): boolean => sharedHosts.has(host)
 
-/** Returns the host of an address such as `/ip4/10.0.0.1/tcp/4001` or `ws://10.0.0.1:80`, or an empty string if it has none. */
+/**
+ * Returns the host of an address such as `/ip4/10.0.0.1/tcp/4001` or `ws://10.0.0.1:80`, or an empty string if it
+ * has none.
+ */
 export function hostOf(address: string): string {
   if (address.startsWith('/')) return address.split('/')[2] ?? ''
   return /^[a-z]+:\/\/(\[[^\]]*\]|[^:/]*)/.exec(address)?.[1] ?? ''
 }
 
 /**
- * Returns the prefix that a host shares with other addresses of the same probable owner. That is the /16 of IPv4 and the /32 of IPv6,
- * as in Bitcoin's address manager. A DNS name is a group of its own. So is a loopback address, because in a local testnet each one
- * stands for a machine.
+ * Returns the prefix that a host shares with other addresses of the same probable owner. That is the /16 of IPv4 and
+ * the /32 of IPv6, as in Bitcoin's address manager. A DNS name is a group of its own. So is a loopback address, because
+ * in a local testnet each one stands for a machine.
  */
 export function networkGroup(host: string): string {
   if (host.startsWith('127.')) return host

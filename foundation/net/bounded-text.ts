@@ -1,4 +1,7 @@
-/** Reads the body of an HTTP response or request as UTF-8. @throws the error of `tooLong` if the body has more than `maxBytes` */
+/**
+ * Reads the body of an HTTP response or request as UTF-8.
+ * @throws the error of `tooLong` if the body has more than `maxBytes`
+ */
 export async function boundedText(
   response: { readonly body: AsyncIterable<Uint8Array> | null },
   maxBytes: number,

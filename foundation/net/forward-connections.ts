@@ -3,7 +3,10 @@ import { connect, type Server, type Socket } from 'node:net'
 /** One port has at most this many connections. Further ones are closed immediately. */
 const MAX_CONNECTIONS = 1_024
 
-/** Makes the server a TCP proxy for this destination. If the destination refuses a connection, the client's connection is reset. */
+/**
+ * Makes the server a TCP proxy for this destination. If the destination refuses a connection, the client's connection
+ * is reset.
+ */
 export function forwardConnections(server: Server, { host, port }: { readonly host: string; readonly port: number }) {
   server.maxConnections = MAX_CONNECTIONS
   server.on('error', () => {})

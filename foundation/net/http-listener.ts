@@ -2,7 +2,10 @@
 import { createServer, type RequestListener, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 
-/** The headers of a request must arrive within this time. It is also the interval at which the server checks both time limits. */
+/**
+ * The headers of a request must arrive within this time. It is also the interval at which the server checks both
+ * time limits.
+ */
 const HEADERS_TIMEOUT_MS = 5_000
 /** The whole request, with its body, must arrive within this time. */
 const REQUEST_TIMEOUT_MS = 10_000
@@ -16,8 +19,8 @@ export interface ListenOptions {
   /** The server closes further connections immediately. */
   readonly maxConnections?: number
   /**
-   * The server closes a connection that carries no byte for this long: a client that does not read its answer keeps memory
-   * occupied. With 0, idle connections stay open.
+   * The server closes a connection that carries no byte for this long: a client that does not read its answer keeps
+   * memory occupied. With 0, idle connections stay open.
    */
   readonly idleTimeoutMs?: number
   readonly maxHeaderBytes?: number
@@ -34,7 +37,10 @@ export interface RunningServer {
   close(): Promise<void>
 }
 
-/** Starts an HTTP server, and resolves when it listens. @throws the system's error, such as EADDRINUSE, EADDRNOTAVAIL or EACCES */
+/**
+ * Starts an HTTP server, and resolves when it listens.
+ * @throws the system's error, such as EADDRINUSE, EADDRNOTAVAIL or EACCES
+ */
 export async function listen(
   handler: RequestListener,
   {

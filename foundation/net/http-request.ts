@@ -1,4 +1,5 @@
-// HTTP requests with limits on time and size. They use node:http, because `fetch` needs several times the CPU time and more memory.
+// HTTP requests with limits on time and size. They use node:http, because `fetch` needs several times the CPU time and
+// more memory.
 
 import {
   Agent,
@@ -24,7 +25,9 @@ export function agentsByProtocol(options: AgentOptions): (url: string) => Agent 
   }
 }
 
-/** Closes an idle connection well before our servers would. Otherwise a server could close it just as a request is sent. */
+/**
+ * Closes an idle connection well before our servers would. Otherwise a server could close it just as a request is sent.
+ */
 const keptAlive = new Agent({ keepAlive: true, timeout: 3_000 })
 
 export interface BoundedRequest extends Pick<RequestOptions, 'method' | 'headers' | 'agent' | 'createConnection'> {
@@ -49,7 +52,8 @@ export interface TextAnswer {
 
 /**
  * Sends a request, and resolves with the answer, whatever its status.
- * @throws the signal's reason, the system's error, an Error named `TimeoutError` if the answer is late, or an Error if it is too long
+ * @throws the signal's reason, the system's error, an Error named `TimeoutError` if the answer is late, or an Error if
+ * it is too long
  */
 export function requestText(
   target: string | Pick<RequestOptions, 'host' | 'port' | 'path'>,

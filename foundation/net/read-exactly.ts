@@ -1,7 +1,10 @@
 import { once } from 'node:events'
 import type { Duplex } from 'node:stream'
 
-/** Reads the next `count` bytes of a stream, and leaves the rest in it. Rejects if the stream closes first, or if the signal aborts. */
+/**
+ * Reads the next `count` bytes of a stream, and leaves the rest in it. Rejects if the stream closes first, or if the
+ * signal aborts.
+ */
 export async function readExactly(stream: Duplex, count: number, signal?: AbortSignal): Promise<Buffer> {
   const closed = new AbortController()
   const onClose = (): void => closed.abort(new Error('the connection is closed'))

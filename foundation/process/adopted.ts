@@ -1,6 +1,6 @@
-// A node may have processes in several containers of its pod, which are not children of its main process. That process can adopt
-// them: they then count as its children, so that a pause, a CPU limit and the measurements reach them. The list of adopted
-// processes is kept in a file, because other processes of the node read it too.
+// A node may have processes in several containers of its pod, which are not children of its main process. That process
+// can adopt them: they then count as its children, so that a pause, a CPU limit and the measurements reach them. The
+// list of adopted processes is kept in a file, because other processes of the node read it too.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 
 /** This environment variable has the path of that file. It is set only in a pod with such containers. */
@@ -14,7 +14,10 @@ export function adopt(pids: readonly number[]): void {
   renameSync(`${file}.new`, file)
 }
 
-/** Returns the pid of the adopting process, followed by the pids that it has adopted. The list is empty if nothing adopts. */
+/**
+ * Returns the pid of the adopting process, followed by the pids that it has adopted. The list is empty if
+ * nothing adopts.
+ */
 export function readAdoptions(): number[] {
   const file = process.env[ADOPTED_VARIABLE]
   try {

@@ -9,7 +9,10 @@ export type Exec = (words: readonly string[], request?: ExecRequest) => Promise<
 export interface ExecRequest {
   /** These variables are added to the environment in which the command runs. */
   readonly env?: Readonly<Record<string, string>> | undefined
-  /** The command is killed after this time. The time is measured where the command runs, so a slow connection never looks like a slow command. */
+  /**
+   * The command is killed after this time. The time is measured where the command runs, so a slow connection never
+   * looks like a slow command.
+   */
   readonly timeoutMs?: number | undefined
   /** Kills the command. */
   readonly signal?: AbortSignal | undefined

@@ -1,4 +1,5 @@
-// Stops and continues all threads of a node. A traced thread stops only when its tracer passes the signal on, so the tracer must run on.
+// Stops and continues all threads of a node. A traced thread stops only when its tracer passes the signal on, so the
+// tracer must run on.
 import { readdirSync } from 'node:fs'
 import { pause } from '../async/pause.ts'
 import { processTree, readProcFile } from './process-usage.ts'
@@ -6,13 +7,16 @@ import { sendSignal, sendToGroup } from './signals.ts'
 
 /** The name that the tracer gives itself in native/main.c. */
 const TRACER_NAME = 'trellis-tracer'
-/** A thread stops only when it is next scheduled, which can take a while. The caller of a pause waits twice this time for its answer. */
+/**
+ * A thread stops only when it is next scheduled, which can take a while. The caller of a pause waits twice this time
+ * for its answer.
+ */
 const STOPPED_WITHIN_MS = 3_000
 const POLL_EVERY_MS = 5
 
 /**
- * Stops the process and its descendants, apart from the tracer and the caller. Resolves with the number of their threads that did not
- * stop, which is 0 without Linux's /proc. It gives up as soon as `isWanted` returns false.
+ * Stops the process and its descendants, apart from the tracer and the caller. Resolves with the number of their
+ * threads that did not stop, which is 0 without Linux's /proc. It gives up as soon as `isWanted` returns false.
  */
 export function freeze(leader: number, isWanted = (): boolean => true): Promise<number> {
   function stopAll(): number[] {
@@ -31,15 +35,16 @@ export function freeze(leader: number, isWanted = (): boolean => true): Promise<
 }
 
 /**
- * Repeats `stopAll`, which returns the processes that it has signalled, until none of their threads runs. Resolves with the number
- * of threads that did not stop in time, or with 0 as soon as `isWanted` returns false.
+ * Repeats `stopAll`, which returns the processes that it has signalled, until none of their threads runs. Resolves with
+ * the number of threads that did not stop in time, or with 0 as soon as `isWanted` returns false.
  */
 export async function stopUntilStill(
   stopAll: () => readonly number[] | Promise<readonly number[]>,
   isWanted = (): boolean => true,
 ): Promise<number> {
   const deadline = performance.now() + STOPPED_WITHIN_MS
-  // Until they stop, a process may start another, and the one that limits the CPU time may continue others. So two rounds must agree.
+  // Until they stop, a process may start another, and the one that limits the CPU time may continue others. So two
+  // rounds must agree.
   for (let wasStill = false; isWanted(); ) {
     const pids = await stopAll()
     await pause(POLL_EVERY_MS)
@@ -56,7 +61,10 @@ export function thaw(leader: number): void {
   sendToGroup(leader, 'SIGCONT')
 }
 
-/** Returns the state of each thread as a letter of proc_pid_stat(5): `R` runs, `S` sleeps, `D` waits for a disk, and `T` and `t` are stopped. */
+/**
+ * Returns the state of each thread as a letter of proc_pid_stat(5): `R` runs, `S` sleeps, `D` waits for a disk, and `T`
+ * and `t` are stopped.
+ */
 export function threadStates(pid: number): string[] {
   try {
     return readdirSync(`/proc/${pid}/task`).map(thread => {

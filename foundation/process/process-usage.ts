@@ -53,7 +53,10 @@ export function processTree(roots: readonly number[]): number[] {
 export const isProcessRunning = (pid: number): boolean =>
   /^[^ZX]/.test(readProcFile(pid, 'stat').replace(/^.*\) /s, ''))
 
-/** Returns the user and system time of a process, and that of its children that have ended; undefined when it has ended itself. */
+/**
+ * Returns the user and system time of a process, and that of its children that have ended; undefined when it has
+ * ended itself.
+ */
 export function readCpuTime(pid: number): { readonly ownMs: number; readonly childrenMs: number } | undefined {
   // The name before the numbers may contain spaces.
   const fields = readProcFile(pid, 'stat')
@@ -75,8 +78,8 @@ function readBytes(pid: number, path: string, field: string): number | undefined
 }
 
 /**
- * Returns the memory of a process and its descendants that is not a copy of a file, so the kernel cannot drop it. What they share
- * after a fork counts once, except before Linux 5.3 and for the processes of another user.
+ * Returns the memory of a process and its descendants that is not a copy of a file, so the kernel cannot drop it. What
+ * they share after a fork counts once, except before Linux 5.3 and for the processes of another user.
  */
 export const readAnonymousBytes = (root: number): number =>
   countedProcesses([root]).reduce(
@@ -99,25 +102,31 @@ export function readProcessUsage(pids: readonly number[]): ProcessUsage | undefi
   return total
 }
 
-/** Returns for how long the main thread of this process has run, and has waited for a CPU; zeros where the kernel does not count that. */
+/**
+ * Returns for how long the main thread of this process has run, and has waited for a CPU; zeros where the kernel does
+ * not count that.
+ */
 export function readOwnSchedule(): { readonly ranNs: number; readonly waitedNs: number } {
   const [ranNs = 0, waitedNs = 0] = readProcFile(process.pid, 'schedstat').split(' ').map(Number)
   return { ranNs, waitedNs }
 }
 
 /**
- * Adds up the time for which threads could run but waited for a CPU (Linux's Documentation/scheduler/sched-stats.rst). The kernel
- * forgets that time when a thread ends, so this keeps what it last saw of each.
+ * Adds up the time for which threads could run but waited for a CPU (Linux's Documentation/scheduler/sched-stats.rst).
+ * The kernel forgets that time when a thread ends, so this keeps what it last saw of each.
  */
 export class CpuWaits {
   /**
-   * Holds the nanoseconds that each thread has waited, by its id. A thread that is missing from one reading stays here for a while,
-   * because the kernel's list of children may miss a process that still runs.
+   * Holds the nanoseconds that each thread has waited, by its id. A thread that is missing from one reading stays here
+   * for a while, because the kernel's list of children may miss a process that still runs.
    */
   readonly #seen = new Map<string, number>()
   #totalNs: number | undefined
 
-  /** Returns the total wait in milliseconds of these processes and of all that were read before, or undefined if the kernel does not count it. */
+  /**
+   * Returns the total wait in milliseconds of these processes and of all that were read before, or undefined if the
+   * kernel does not count it.
+   */
   read(pids: readonly number[]): number | undefined {
     const threads = pids.flatMap(pid => threadsOf(pid).map(thread => ({ pid, thread })))
     for (const { pid, thread } of threads.slice(0, MAX_THREADS)) {

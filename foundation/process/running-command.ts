@@ -1,6 +1,6 @@
-// Follows a command of the user from its start to its end. It bounds the output, enforces a time limit, and kills the processes
-// that the command leaves behind (ADR 3). The caller spawns the command, because only the caller knows in which process group
-// and namespaces it belongs.
+// Follows a command of the user from its start to its end. It bounds the output, enforces a time limit, and kills the
+// processes that the command leaves behind (ADR 3). The caller spawns the command, because only the caller knows in
+// which process group and namespaces it belongs.
 import type { ChildProcess } from 'node:child_process'
 import type { EventEmitter } from 'node:events'
 import type { Readable } from 'node:stream'
@@ -9,9 +9,14 @@ import type { CommandExit, ExecRequest, ExecResult } from './exec.ts'
 import { processTree } from './process-usage.ts'
 import { sendSignal } from './signals.ts'
 
-/** After a command has ended, its output is read for at most this time. A process that escaped the kill may keep the pipes open. */
+/**
+ * After a command has ended, its output is read for at most this time. A process that escaped the kill may keep the
+ * pipes open.
+ */
 const DRAIN_MS = 5_000
-/** Standard output and standard error are merged by whole lines. A line that is longer than this is passed on in parts. */
+/**
+ * Standard output and standard error are merged by whole lines. A line that is longer than this is passed on in parts.
+ */
 const MAX_LINE_CHARS = 1_024 * 1_024
 
 /** A spawned command. It has the events `spawn`, `error`, `exit` and `close` of a ChildProcess. */
@@ -21,14 +26,20 @@ export type CommandChild = Pick<EventEmitter, 'once'> &
 interface CommandOptions extends ExecRequest {
   /** Whether a command that ends by itself may leave processes. */
   readonly keepsDaemons?: boolean
-  /** Kills the command, in place of the usual signals to its descendants and its process group. It is also called after the exit, for leftovers. */
+  /**
+   * Kills the command, in place of the usual signals to its descendants and its process group. It is also called after
+   * the exit, for leftovers.
+   */
   readonly kill?: (hasExited: boolean) => void
 }
 
 /** How a command ended. If it could not be started, `error` says why. */
 export type CommandOutcome = CommandExit & { readonly error?: Error }
 
-/** A command that has been spawned. Most callers only await `finish`. The other members are for those that talk with the command while it runs. */
+/**
+ * A command that has been spawned. Most callers only await `finish`. The other members are for those that talk with the
+ * command while it runs.
+ */
 export class RunningCommand {
   readonly stdout: OutputTail
   readonly stderr: OutputTail
@@ -78,7 +89,9 @@ export class RunningCommand {
     return { exit, stdout: this.stdout.text, stderr: this.stderr.text }
   }
 
-  /** Waits for `answer`. If the time runs out or the signal aborts first, it kills the command and returns undefined. */
+  /**
+   * Waits for `answer`. If the time runs out or the signal aborts first, it kills the command and returns undefined.
+   */
   async within<T>(ms: number | undefined, answer: Promise<T>, signal?: AbortSignal): Promise<T | undefined> {
     const late = Promise.withResolvers<undefined>()
     const giveUp = (): void => {

@@ -1,6 +1,9 @@
 // Signals to a process, alone or together with those that it started.
 
-/** Sends a signal, and returns false if that fails, as when there is no such process. A negative pid means all processes of a group. */
+/**
+ * Sends a signal, and returns false if that fails, as when there is no such process. A negative pid means all processes
+ * of a group.
+ */
 export function sendSignal(pid: number, name: NodeJS.Signals): boolean {
   try {
     return process.kill(pid, name)

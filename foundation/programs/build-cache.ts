@@ -8,7 +8,10 @@ export async function goVersion(): Promise<string | null> {
   return answer?.stdout.trim() ?? null
 }
 
-/** Runs a build that kills its own processes after `maxMs`. If it fails after that time, the error names the limit instead of their output. */
+/**
+ * Runs a build that kills its own processes after `maxMs`. If it fails after that time, the error names the limit
+ * instead of their output.
+ */
 export async function withTimeLimit<T>(maxMs: number, build: () => PromiseLike<T>): Promise<T> {
   const began = performance.now()
   try {

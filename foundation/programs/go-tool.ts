@@ -13,7 +13,10 @@ import { builtProgram, cacheFolder, toolPrefix } from './cache-folder.ts'
 
 export interface GoModule {
   readonly version: string
-  /** Path of the main package: that of its module, and perhaps `/cmd/NAME`. With `./` it is a folder of Trellis that has its own go.mod. */
+  /**
+   * Path of the main package: that of its module, and perhaps `/cmd/NAME`. With `./` it is a folder of Trellis that has
+   * its own go.mod.
+   */
   readonly path: string
   /** Tells the user how long a first build takes on two idle cores. */
   readonly takes: string
@@ -27,8 +30,8 @@ const MAX_BUILD_MS = 45 * 60_000
 export type FoundTool = { readonly program: string } | { readonly missing: string; readonly fix?: string }
 
 /**
- * Returns the path of the program, and builds it first if it is not in the cache. If Go is not installed, a cached build by any
- * version of Go is used. If there is no program, `missing` says why. Calls `log` before a build.
+ * Returns the path of the program, and builds it first if it is not in the cache. If Go is not installed, a cached
+ * build by any version of Go is used. If there is no program, `missing` says why. Calls `log` before a build.
  */
 export async function goProgram(
   name: string,
@@ -63,8 +66,9 @@ export async function goProgram(
 }
 
 /**
- * Downloads a module with all that its program imports, and returns where and how to build it. `go install` would refuse a module
- * that replaces others, or that is a fork under its old name. Its go.mod is copied to `scratch`, because Go's cache is read-only.
+ * Downloads a module with all that its program imports, and returns where and how to build it. `go install` would
+ * refuse a module that replaces others, or that is a fork under its old name. Its go.mod is copied to `scratch`,
+ * because Go's cache is read-only.
  */
 async function download(path: string, version: string, scratch: string): Promise<{ folder: string; args: string[] }> {
   const module = path.replace(/\/cmd\/.*/, '')
@@ -85,7 +89,10 @@ interface GoModFile {
   readonly Replace?: readonly Record<'Old' | 'New', { readonly Path: string; readonly Version?: string }>[] | null
 }
 
-/** Runs `go` with a low priority, and returns its standard output. @throws an Error with its messages, without the lines of progress */
+/**
+ * Runs `go` with a low priority, and returns its standard output.
+ * @throws an Error with its messages, without the lines of progress
+ */
 export async function runGo(cwd: string, ...args: string[]): Promise<string> {
   // Replaces GOFLAGS of the environment, so that the binary is the same wherever it is built.
   // The linker drops the debug information anyway, and the compiler takes less time if it collects garbage less often.

@@ -11,7 +11,10 @@ export const NATIVE_PROBLEM_VARIABLE = 'TRELLIS_NATIVE_PROBLEM'
 
 export type FoundTracer = { readonly program: string } | { readonly problem: string }
 
-/** Returns the program, or why it does not run here and what to do. `TRELLIS_NATIVE_PROGRAM` names another build. Never throws. */
+/**
+ * Returns the program, or why it does not run here and what to do. `TRELLIS_NATIVE_PROGRAM` names another build.
+ * Never throws.
+ */
 export function findNativeTracer(env: NodeJS.ProcessEnv = process.env): FoundTracer {
   if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch))
     return { problem: 'this fault needs Linux on x86-64 or arm64; run the testnet on such a machine, or in containers' }
@@ -22,7 +25,10 @@ export function findNativeTracer(env: NodeJS.ProcessEnv = process.env): FoundTra
   return { problem: `this fault needs the native tracer, which does not run here (${why}); ${fix}` }
 }
 
-/** Tries to start the tracer, and returns why that fails, as in a folder that is mounted with `noexec`. Returns undefined if it works. */
+/**
+ * Tries to start the tracer, and returns why that fails, as in a folder that is mounted with `noexec`. Returns
+ * undefined if it works.
+ */
 export function whyNoTracer(program: string): string | undefined {
   const { error, stderr } = spawnSync(program, { encoding: 'utf8' })
   if (error) return error.message

@@ -14,8 +14,8 @@ function mayRun(path: string): boolean {
 }
 
 /**
- * Returns the command with a Node.js that can run it: Trellis' own for `{node}`. For `node`, and for the path of a JavaScript or
- * TypeScript file as the program, it is the one in PATH if there is any.
+ * Returns the command with a Node.js that can run it: Trellis' own for `{node}`. For `node`, and for the path of a
+ * JavaScript or TypeScript file as the program, it is the one in PATH if there is any.
  */
 export function withNode(command: readonly string[], { PATH = '' }: NodeJS.ProcessEnv): readonly string[] {
   const [program = '', ...args] = command

@@ -15,7 +15,10 @@ interface AnyWebSocket extends MessageSource {
   close(): void
 }
 
-/** Returns a channel that sends each message as one frame. The server limits their size. When the socket closes, calls reject with `lost`. */
+/**
+ * Returns a channel that sends each message as one frame. The server limits their size. When the socket closes, calls
+ * reject with `lost`.
+ */
 export const webSocketChannel = (socket: AnyWebSocket, lost?: Error): RpcChannel => ({
   send: message => (socket.bufferedAmount > MAX_UNSENT_BYTES ? socket.close() : socket.send(JSON.stringify(message))),
   listen(onMessage, onClose) {

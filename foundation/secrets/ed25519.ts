@@ -2,7 +2,10 @@
 import { createPrivateKey, createPublicKey, type KeyObject, sign } from 'node:crypto'
 
 const KEY_BYTES = 32
-/** These bytes precede the raw key in its DER encoding (RFC 8410), which is PKCS #8 for a private key and SubjectPublicKeyInfo for a public one. */
+/**
+ * These bytes precede the raw key in its DER encoding (RFC 8410), which is PKCS #8 for a private key and
+ * SubjectPublicKeyInfo for a public one.
+ */
 const PRIVATE_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex')
 const PUBLIC_PREFIX = Buffer.from('302a300506032b6570032100', 'hex')
 

@@ -1,5 +1,5 @@
-// Removes secrets from text. It finds the secrets that it was told of, also in encodings such as hex and base64, and other secrets
-// by their form, such as a PEM key or a bearer token. Pure.
+// Removes secrets from text. It finds the secrets that it was told of, also in encodings such as hex and base64, and
+// other secrets by their form, such as a PEM key or a bearer token. Pure.
 import { unescape as decodeUrl } from 'node:querystring'
 import { assignmentPatterns, replaceUrlSecrets } from './secret-fields.ts'
 
@@ -70,7 +70,10 @@ const withoutAssigned = (text: string, word: string): string =>
     text,
   )
 
-/** Returns a pattern that matches any of these texts, the longest first. A short text of hex digits matches only as a whole word, not within a hash. */
+/**
+ * Returns a pattern that matches any of these texts, the longest first. A short text of hex digits matches only as a
+ * whole word, not within a hash.
+ */
 export function anyOf(texts: Iterable<string>): RegExp {
   const patterns = [...texts]
     .sort((a, b) => b.length - a.length)
@@ -97,8 +100,8 @@ function spellings(secret: string): string[] {
 }
 
 /**
- * Returns how the bytes look in base64, alone and within longer data. There they can begin at three offsets, and only the characters
- * that do not depend on the neighbouring bytes are returned.
+ * Returns how the bytes look in base64, alone and within longer data. There they can begin at three offsets, and only
+ * the characters that do not depend on the neighbouring bytes are returned.
  */
 function base64Spellings(bytes: Buffer): string[] {
   return (['base64', 'base64url'] as const).flatMap(encoding => [

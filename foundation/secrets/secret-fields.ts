@@ -45,7 +45,10 @@ export const assignmentPatterns = [
   String.raw`(?<=^ {0,32}|["'])(?!key\b)(${NAME})(: (?:Bearer |Basic )?| = )([^\s"'(){[,;|]+)(?=$|["'])`,
 ].map(pattern => new RegExp(pattern, 'gim'))
 
-/** These capture the user and the password in a URL and in curl's `-u`. A port that is followed by a list of `ID@HOST` is not a password. */
+/**
+ * These capture the user and the password in a URL and in curl's `-u`. A port that is followed by a list of `ID@HOST`
+ * is not a password.
+ */
 const URL_PASSWORD = /(:\/\/[^\s:/@"]{0,256}:)(?!\d+[,;?])([^\s/"]{1,1024})(?=@)/g
 const USER_PASSWORD = /((?<!\S)(?:-u |--user[= ])["']?[a-z][\w.@-]{0,256}:)([^\s"']+)/gi
 
@@ -71,7 +74,9 @@ export function replaceUrlSecrets(text: string, replace: Replace): string {
   return replaceUrlKeys(rest, replace)
 }
 
-/** Whether a field of any object may be secret. Those with the name `key` or `seed` are not, nor are the keys of labels. */
+/**
+ * Whether a field of any object may be secret. Those with the name `key` or `seed` are not, nor are the keys of labels.
+ */
 const isSecretField = (name: string): boolean =>
   CERTAIN_NAME.test(name) ||
   (/(token|credential|.seed|.(?<!topology|label)key)s?$/i.test(name) && !/seeds$/i.test(name))
@@ -119,7 +124,10 @@ function inNamed(name: string, value: string, replace: Replace): string {
   return isSuspect ? replace(value, true) : value
 }
 
-/** Replaces the secrets in one argument of a command. `before` is the previous argument, which may be the name of its option. */
+/**
+ * Replaces the secrets in one argument of a command. `before` is the previous argument, which may be the name of
+ * its option.
+ */
 function inArgument(word: string, before: string, replace: Replace): string {
   const [, option, value = ''] = /^(-[\w.-]+)=(.*)$/s.exec(word) ?? []
   if (option) return inText(`${option}=${inNamed(option, value, replace)}`, replace)

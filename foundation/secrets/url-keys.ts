@@ -1,4 +1,5 @@
-// Finds the key of an API in a URL by its form. Providers of nodes put it into the path, the query, the user or the host. Pure.
+// Finds the key of an API in a URL by its form. Providers of nodes put it into the path, the query, the user or the
+// host. Pure.
 
 type Replace = (key: string) => string
 
@@ -9,7 +10,10 @@ const URLS = [
 ]
 const URL_PATTERN = new RegExp(URLS.join('|'), 'gi')
 
-/** Matches a part of a URL that is long enough to be a key. It may have dots, as a JWT does. The name of a parameter does not match. */
+/**
+ * Matches a part of a URL that is long enough to be a key. It may have dots, as a JWT does. The name of a parameter
+ * does not match.
+ */
 const LONG_PART = /(?<=[/=?&:])[\w%+~.-]{16,4096}(?<!\.)(?![\w%+~-]|\.\w|=[^=&])/g
 const MIN_KEY_CHARS = 16
 const FILE_EXTENSION = /\.[a-z][a-z\d]{1,6}$/

@@ -1,4 +1,5 @@
-// The lines with which the runtimes and tools of Go, Rust and C report a defect. Each needs more than a word such as "panic".
+// The lines with which the runtimes and tools of Go, Rust and C report a defect. Each needs more than a word such
+// as "panic".
 
 const anyOf = (...patterns: readonly RegExp[]): RegExp => new RegExp(patterns.map(({ source }) => source).join('|'))
 
@@ -10,7 +11,8 @@ export const alarmPatterns = {
     // UBSan names itself only in an optional summary.
     /\w:\d+:\d+: runtime error: /,
   ),
-  // The Cosmos SDK turns a panic in a message into the error of its transaction, simulation or proposal. A crash has real line ends.
+  // The Cosmos SDK turns a panic in a message into the error of its transaction, simulation or proposal. A crash has
+  // real line ends.
   'transaction-panic': anyOf(
     /^(?!.*CONSENSUS FAILURE)(?=.*\bpanic recovered in runTx\b).*\brecovered: .*\\nstack:\\n/,
     /^(?!.*CONSENSUS FAILURE).*\bproposal msg \[.*\] PANICKED: /,
@@ -28,8 +30,8 @@ export const alarmPatterns = {
 }
 
 /**
- * The frame in the stack of a goroutine that panics, whatever words are logged with it. The Cosmos SDK logs "panic recovered" for
- * each transaction that runs out of gas, but a stack only for a defect.
+ * The frame in the stack of a goroutine that panics, whatever words are logged with it. The Cosmos SDK logs "panic
+ * recovered" for each transaction that runs out of gas, but a stack only for a defect.
  */
 export const PANIC_FRAME = /(?:^|\\n)(?:panic\(\{?0x|runtime\.gopanic\b)/
 

@@ -1,4 +1,5 @@
-// Reads the severity and the kind of a log line of any program: JSON, logfmt, a header with a level, or a plain print. Pure.
+// Reads the severity and the kind of a log line of any program: JSON, logfmt, a header with a level, or a plain
+// print. Pure.
 
 import { tryParseJson } from '../json/json.ts'
 
@@ -21,7 +22,10 @@ export interface LogMessage {
 const MAX_READ_CHARS = 1_000
 /** A level is declared within so many characters. */
 const MAX_HEADER_CHARS = 80
-/** The header before a line's fields has at most a level and the name of a module. If it has more words, it is the message. */
+/**
+ * The header before a line's fields has at most a level and the name of a module. If it has more words, it is
+ * the message.
+ */
 const MAX_HEADER_WORDS = 2
 const MAX_SHAPES = 20_000
 
@@ -48,7 +52,10 @@ const ERROR_WORDS = /(?:error|exception)\b/i
 const WARNING_WORDS =
   /\b(?:warn|fail|cannot|can't|could not|unable|refus|reject|invalid|mismatch|corrupt|time(?:d )?out|lost\b|ban(?:ned|ning)?\b|drop|giv(?:ing|e) up|ignor)/i
 
-/** Returns a `readLogMessage` with a cache. Most lines of a log differ only in their numbers and hashes, and those are parsed once. */
+/**
+ * Returns a `readLogMessage` with a cache. Most lines of a log differ only in their numbers and hashes, and those are
+ * parsed once.
+ */
 export function cachingLogReader(): typeof readLogMessage {
   const known = new Map<string, LogMessage>()
   return text => {

@@ -28,7 +28,10 @@ export class OutputTail {
     return this.#isCut
   }
 
-  /** Returns the kept output. After a cut it begins with a whole line if possible, because redaction would not recognize half of a key. */
+  /**
+   * Returns the kept output. After a cut it begins with a whole line if possible, because redaction would not recognize
+   * half of a key.
+   */
   get text(): string {
     const lineEnd = this.#isCut ? this.#text.slice(0, EDGE_CHARS).indexOf('\n') : -1
     return this.#text.slice(lineEnd + 1)

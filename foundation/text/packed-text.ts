@@ -1,11 +1,14 @@
-// Compresses a text against one that sender and receiver both know. It is synchronous, so what a process has written is in its socket
-// when it ends.
+// Compresses a text against one that sender and receiver both know. It is synchronous, so what a process has written is
+// in its socket when it ends.
 
 import { hash } from 'node:crypto'
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import { required } from '../required.ts'
 
-/** Each part of a stream is compressed against this many preceding characters, which hold the events of the last few blocks. */
+/**
+ * Each part of a stream is compressed against this many preceding characters, which hold the events of the last
+ * few blocks.
+ */
 const WINDOW_CHARS = 4_096
 /** A packed text begins with this mark. JSON and event streams never do. */
 const MARK = '='
@@ -39,8 +42,8 @@ export function streamPacker(): (text: string) => string {
 }
 
 /**
- * Returns a function that takes what arrives from `streamPacker`, and calls `onText` with each part. A stream that is not packed
- * passes unchanged. The function throws when a line is damaged, or longer than `maxBytes`.
+ * Returns a function that takes what arrives from `streamPacker`, and calls `onText` with each part. A stream that is
+ * not packed passes unchanged. The function throws when a line is damaged, or longer than `maxBytes`.
  */
 export function streamUnpacker(onText: (text: string) => void, maxBytes: number): (arrived: string) => void {
   let known = ''

@@ -1,5 +1,5 @@
-// Colours and glyphs. Every colour comes with a glyph or a word, and good and bad are blue and orange, not green and red, so
-// that nothing depends on colour vision.
+// Colours and glyphs. Every colour comes with a glyph or a word, and good and bad are blue and orange, not green and
+// red, so that nothing depends on colour vision.
 
 export type Style = 'good' | 'bad' | 'warn' | 'dim' | 'strong' | 'accent' | 'chosen'
 
@@ -20,7 +20,9 @@ export type Paint = (tone: Style, text: string) => string
 export const plain: Paint = (_tone, text) => text
 export const coloured: Paint = (tone, text) => `\u001b[${codes[tone]}m${text}\u001b[0m`
 
-/** Chooses colours on a terminal or with FORCE_COLOR. NO_COLOR (no-color.org) and TERM=dumb turn them off in every case. */
+/**
+ * Chooses colours on a terminal or with FORCE_COLOR. NO_COLOR (no-color.org) and TERM=dumb turn them off in every case.
+ */
 export function choosePaint(env: NodeJS.ProcessEnv, isTty: boolean): Paint {
   if (env.NO_COLOR || env.TERM === 'dumb') return plain
   return isTty || (env.FORCE_COLOR && env.FORCE_COLOR !== '0') ? coloured : plain

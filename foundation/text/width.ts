@@ -23,7 +23,10 @@ export function widthOf(text: string): number {
   return width
 }
 
-/** Cuts the end of a text so that it fits `columns`, and marks the cut with an ellipsis. The text must have no colour codes. */
+/**
+ * Cuts the end of a text so that it fits `columns`, and marks the cut with an ellipsis. The text must have no
+ * colour codes.
+ */
 export function cut(text: string, columns: number): string {
   if (widthOf(text) <= columns) return text
   let kept = ''
@@ -37,10 +40,15 @@ export function cut(text: string, columns: number): string {
   return columns > 0 ? `${kept}…` : ''
 }
 
-/** A line may break before a space, unless the space stands between a number and its unit, as in `5.3 s`, `80 %` and `(8 nodes),`. */
+/**
+ * A line may break before a space, unless the space stands between a number and its unit, as in `5.3 s`, `80 %`
+ * and `(8 nodes),`.
+ */
 const LINE_BREAK = /(?<=\S)(?= )(?!(?<=(?:^|[ (])[\d.]*\d) (?:%|\p{L}{1,12})[),.:;]*(?: |$))/u
 
-/** Breaks text between words into lines of `columns`; all but the first begin with `indent`. A longer word stays whole. */
+/**
+ * Breaks text between words into lines of `columns`; all but the first begin with `indent`. A longer word stays whole.
+ */
 export function wrap(text: string, columns: number, indent = ''): string[] {
   const lines: string[] = []
   let current = ''

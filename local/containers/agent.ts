@@ -354,7 +354,8 @@ export class EngineAgent {
       return life
     } catch (error) {
       await holder?.remove({ force: true }).catch(() => {})
-      // If the container has ended meanwhile, the engine needs a moment to notice. Its next start causes another attempt.
+      // If the container has ended meanwhile, the engine needs a moment to notice. Its next start causes
+      // another attempt.
       await pause(NOTICE_END_MS)
       if (lifeOf(await inspect()) !== life) return undefined
       const message = `the agent of Trellis cannot enter the network of ${node}, which ${refusalOf(info) ?? 'runs'}: ${engineMessage(error)}`

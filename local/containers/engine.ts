@@ -34,7 +34,10 @@ export interface Engine {
 export const engineMessage = (error: unknown): string =>
   (error as Error).message.replace(/^\(HTTP code \d+\) .*? - /, '').trim()
 
-/** Returns the answer, or undefined if the engine has no such object. Podman answers 500 for a container that it is just removing. */
+/**
+ * Returns the answer, or undefined if the engine has no such object. Podman answers 500 for a container that it is
+ * just removing.
+ */
 export const unlessMissing = <T>(request: Promise<T>): Promise<T | undefined> =>
   request.catch(error =>
     error.statusCode === 404 || /no such container/.test(error.message) ? undefined : Promise.reject(error),
@@ -67,7 +70,10 @@ function optionsOf({ host, tlsFolder }: EngineAddress, env: NodeJS.ProcessEnv): 
   return { protocol: 'https', host: url.hostname, port: url.port || 2376, ca, cert, key }
 }
 
-/** Returns the newest version that both sides know, or else the oldest that the engine still serves. @throws LocalError */
+/**
+ * Returns the newest version that both sides know, or else the oldest that the engine still serves.
+ * @throws LocalError
+ */
 export function negotiateApi(served: { ApiVersion: string; MinAPIVersion?: string }): string {
   const minor = (version = '1.0') => Number(version.split('.')[1])
   if (minor(served.ApiVersion) >= OLDEST_API)
@@ -126,7 +132,10 @@ function explain(error: unknown, { host, source }: EngineAddress, env: NodeJS.Pr
   return new LocalError('no-engine', `no container engine answers at ${where}: ${engineMessage(error)}`, fix)
 }
 
-/** Connects to the engine that the user has chosen, or else to the first default one that answers. @throws LocalError */
+/**
+ * Connects to the engine that the user has chosen, or else to the first default one that answers.
+ * @throws LocalError
+ */
 export async function connectEngine(env: NodeJS.ProcessEnv = process.env): Promise<Engine> {
   let problem: LocalError | undefined
   for (const address of engineAddresses(env)) {

@@ -1,4 +1,5 @@
-// Copies files into a container and its volumes, and reads small ones, through the engine's API. The container need not run.
+// Copies files into a container and its volumes, and reads small ones, through the engine's API. The container need
+// not run.
 
 import { once } from 'node:events'
 import { createReadStream, readdirSync, statSync } from 'node:fs'

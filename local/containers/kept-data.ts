@@ -1,5 +1,6 @@
-// Keeps, exports and imports the data of a testnet that runs from images or with Compose (ADR 27). A stopped testnet keeps its
-// volumes in the engine, and all else in its folder engine/. A saved one has a copy of that folder with the volumes in it:
+// Keeps, exports and imports the data of a testnet that runs from images or with Compose (ADR 27). A stopped testnet
+// keeps its volumes in the engine, and all else in its folder engine/. A saved one has a copy of that folder with the
+// volumes in it:
 //   added/NODE/       the files that a container has added outside its volumes
 //   volumes/KEY       a volume as the engine's tar archive, which keeps modes and links; only in a copy
 //   owners.tar        the owners of the files in the volumes; only in a copy

@@ -10,7 +10,10 @@ const PROGRESS_EVERY_MS = 2000
 /** An image in the engine. `digest` is its digest in the registry, or its id if it never was in a registry. */
 export type EngineImage = ImageInspectInfo & { readonly digest: string }
 
-/** Waits for the end of a pull, an import or a build, and reports what was downloaded. @throws Error with the engine's words */
+/**
+ * Waits for the end of a pull, an import or a build, and reports what was downloaded.
+ * @throws Error with the engine's words
+ */
 export async function followImageJob(input: NodeJS.ReadableStream, report?: (amount: string) => void): Promise<void> {
   const layers = new Map<string, { current: number; total: number }>()
   const megabytes = (field: 'current' | 'total') =>
@@ -35,7 +38,10 @@ export async function findImage({ docker }: Engine, name: string): Promise<Engin
   return image && { ...image, digest: named?.split('@')[1] ?? image.Id }
 }
 
-/** Returns the image, after a pull if the policy of a pod would demand one. `progress` gets whole lines. @throws LocalError */
+/**
+ * Returns the image, after a pull if the policy of a pod would demand one. `progress` gets whole lines.
+ * @throws LocalError
+ */
 export async function ensureImage(
   engine: Engine,
   name: string,

@@ -97,7 +97,10 @@ function releasedImages(engine: Engine, why: string) {
   }
 }
 
-/** Returns the files of the toolkit on this machine, or else the images to take them from. @throws LocalError if there are neither */
+/**
+ * Returns the files of the toolkit on this machine, or else the images to take them from.
+ * @throws LocalError if there are neither
+ */
 export async function toolkitSource(engine: Engine) {
   const runtime = engine.env.TRELLIS_REGISTRY ? 'TRELLIS_REGISTRY is set' : runtimeFiles(engine)
   if (typeof runtime !== 'string') return runtime

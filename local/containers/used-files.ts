@@ -1,4 +1,5 @@
-// Finds the files that the programs of a running container use. It only reads, and needs no program in the container's image.
+// Finds the files that the programs of a running container use. It only reads, and needs no program in the
+// container's image.
 import { z } from 'zod'
 import { TOOLS_FOLDER } from '../../api/cluster/pod-layout.ts'
 import { HELPER_SETTINGS } from './agent/launch.ts'

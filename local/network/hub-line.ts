@@ -37,7 +37,9 @@ export async function startHubLine(nodes: number): Promise<DelayLine> {
   })
 }
 
-/** Returns whether the kernel has what `startHubLine` needs. To be called in a network namespace that ends afterwards. */
+/**
+ * Returns whether the kernel has what `startHubLine` needs. To be called in a network namespace that ends afterwards.
+ */
 export async function isHubLinePossible(): Promise<boolean> {
   const rule = `table ${TABLE} { chain in { type filter hook ingress device lo priority filter; fwd to lo; }; }\n`
   try {

@@ -139,7 +139,10 @@ export class Namespaces {
     return await this.#calls[call](request as never, socket)
   }
 
-  /** Whether the kernel has begun to kill all that runs in the namespaces. `ended` resolves only after the last node has ended. */
+  /**
+   * Whether the kernel has begun to kill all that runs in the namespaces. `ended` resolves only after the last node
+   * has ended.
+   */
   get isEnding(): boolean {
     const [, init] = processTree([required(this.#child.pid, 'the pid of the network process')])
     // An exiting process first loses the link to its program. Some kernels do not list children, and the answer is then
@@ -157,7 +160,9 @@ export class Namespaces {
     return this.#enter('ns/net', this.#folder)
   }
 
-  /** Returns how a process beside the network process starts the programs of a client, and where it serves its ports. */
+  /**
+   * Returns how a process beside the network process starts the programs of a client, and where it serves its ports.
+   */
   placeOfClient({ name, address, inside }: NodeRecord) {
     const nsenter = ['nsenter', `--net=${join(this.#folder, namespaceOf(name))}`]
     const host = sharedHostOf(required(inside, 'the namespace of node', name).host)

@@ -1,6 +1,10 @@
-// The addresses of a testnet's network, and the commands that build it. Pure. Paths are relative to the testnet's folder.
+// The addresses of a testnet's network, and the commands that build it. Pure. Paths are relative to the
+// testnet's folder.
 
-/** Every testnet has the same private subnet. geth's discovery would ignore addresses of the range for tests, 198.18.0.0/15. */
+/**
+ * Every testnet has the same private subnet. geth's discovery would ignore addresses of the range for
+ * tests, 198.18.0.0/15.
+ */
 export const hostAt = (index: number): string => `10.99.0.${index + 1}`
 /** The address of the network process, from which forwarded connections come. */
 export const GATEWAY = '10.99.0.254'

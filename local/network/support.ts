@@ -22,7 +22,10 @@ export const needsUserNamespace = (): boolean => process.geteuid?.() !== 0
 /** Kills the command that follows when the process that started it ends. */
 export const withParent = ['setpriv', '--pdeathsig', 'KILL'] as const
 
-/** Runs the command that follows as the first process of new namespaces. When it ends, the kernel kills all others in them. */
+/**
+ * Runs the command that follows as the first process of new namespaces. When it ends, the kernel kills all others
+ * in them.
+ */
 export const inNewNamespaces = (): string[] => [
   ...withParent,
   'unshare',

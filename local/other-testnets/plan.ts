@@ -19,7 +19,9 @@ export function planRelays(record: TestnetRecord, used: readonly UsedProcess[], 
   return { used: [...used], relays } satisfies Partial<TestnetRecord>
 }
 
-/** Returns the Testnet as its programs run it: with the variables of the other testnets, whose URLs lead to the relays. */
+/**
+ * Returns the Testnet as its programs run it: with the variables of the other testnets, whose URLs lead to the relays.
+ */
 export function relayedTestnet({ testnet, used = [], relays = [] }: TestnetRecord): Testnet {
   return withUsedTestnets(testnet as Testnet, behindRelays(used, relays))
 }

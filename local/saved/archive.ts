@@ -1,5 +1,5 @@
-// The file of a saved testnet: a gzipped tar archive of manifest.json and then nodes/NODE/, the data folder of each node.
-// The data of containers are in nodes/_engine/ (containers/kept-data.ts).
+// The file of a saved testnet: a gzipped tar archive of manifest.json and then nodes/NODE/, the data folder of each
+// node. The data of containers are in nodes/_engine/ (containers/kept-data.ts).
 // The other testnets of its file have theirs in others/TESTNET/NODE/.
 
 import { createHash } from 'node:crypto'

@@ -1,4 +1,5 @@
-// What `trellis save` and a failed run share: they hold the nodes still, copy their data, and pack the copies into a file.
+// What `trellis save` and a failed run share: they hold the nodes still, copy their data, and pack the copies into
+// a file.
 
 import { join } from 'node:path'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'

@@ -1,5 +1,6 @@
-// Saves testnets as they are at a failure (ADR 15). Unlike `trellis save`, it waits for no common head and shuts no node down,
-// because a shutdown would change the data, and would end a hang. It freezes all nodes, so the copy is what a kill would leave.
+// Saves testnets as they are at a failure (ADR 15). Unlike `trellis save`, it waits for no common head and shuts no
+// node down, because a shutdown would change the data, and would end a hang. It freezes all nodes, so the copy is what
+// a kill would leave.
 
 import { rm, statfs } from 'node:fs/promises'
 import { dirname } from 'node:path'
@@ -10,7 +11,10 @@ import { removalOptions } from '../state/state-folder.ts'
 import { askRecord, controlNode } from '../supervisor/control-client.ts'
 import { HOLD_LASTS_MS, openPart, packParts, type SavedPart, stagingOf, whileRenewing } from './copy.ts'
 
-/** The copy and its archive together take at most half of the free space, because a full disk would crash the nodes of other runs. */
+/**
+ * The copy and its archive together take at most half of the free space, because a full disk would crash the nodes of
+ * other runs.
+ */
 const SHARE_OF_FREE_SPACE = 1 / 4
 
 export interface FailureTerms {

@@ -1,5 +1,5 @@
-// `trellis save`: stops the nodes of a testnet at one head, copies their data, and starts them again. Many clients keep their newest
-// blocks in memory until they are stopped in order.
+// `trellis save`: stops the nodes of a testnet at one head, copies their data, and starts them again. Many clients keep
+// their newest blocks in memory until they are stopped in order.
 
 import { constants, existsSync } from 'node:fs'
 import { access, rename, rm } from 'node:fs/promises'

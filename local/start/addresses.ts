@@ -1,6 +1,6 @@
 // Addresses of a testnet's nodes on this machine. On Linux all of 127.0.0.0/8 is loopback, so each testnet gets its own
-// range and each node its own host, with the same ports everywhere. Limits per host and link rules then work as on a real
-// network. On other systems only 127.0.0.1 exists, and every node gets free ports of it.
+// range and each node its own host, with the same ports everywhere. Limits per host and link rules then work as on a
+// real network. On other systems only 127.0.0.1 exists, and every node gets free ports of it.
 import { createServer, type Server } from 'node:net'
 import { LocalError } from '../errors.ts'
 import type { NodeAddress } from '../state/record.ts'

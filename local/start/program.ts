@@ -21,7 +21,10 @@ import { hasNamespaces, type NodeRecord, type TestnetRecord } from '../state/rec
 /** The network process gets a small heap, because it is idle unless its delay line has work. */
 const networkFlags: readonly string[] = ['--min-semi-space-size=1', '--max-semi-space-size=4']
 
-/** The environment of a sidecar and the network process. With a fixed threshold, malloc returns the large buffers of the start (3 MiB). */
+/**
+ * The environment of a sidecar and the network process. With a fixed threshold, malloc returns the large buffers of the
+ * start (3 MiB).
+ */
 export const sidecarEnvironment: NodeJS.ProcessEnv = { MALLOC_MMAP_THRESHOLD_: '131072' }
 
 /** The source of each bundle. */

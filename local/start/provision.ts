@@ -185,8 +185,8 @@ function withAddressLock<T>(root: string, choose: () => Promise<T>): Promise<T> 
 }
 
 /**
- * Returns the testnet with the hash of its `genesisFile`, by which a later `up` notices another export under the same name.
- * If the file is gone, it keeps the hash of the `earlier` testnet, whose data it continues.
+ * Returns the testnet with the hash of its `genesisFile`, by which a later `up` notices another export under the same
+ * name. If the file is gone, it keeps the hash of the `earlier` testnet, whose data it continues.
  */
 function withGenesisHash(testnet: Testnet, file: string, earlier: Testnet | undefined): Testnet {
   const { metadata, spec } = testnet

@@ -10,7 +10,9 @@ import { LocalError } from '../errors.ts'
 import { OPT_OUT } from '../network/support.ts'
 import type { NodeRecord } from '../state/record.ts'
 
-/** Of a long output, the first lines often have the complaint about a flag, and the last ones the error with its stack. */
+/**
+ * Of a long output, the first lines often have the complaint about a flag, and the last ones the error with its stack.
+ */
 const SHOWN_LINES = { first: 10, last: 40 }
 const MAX_LINE_CHARS = 1_000
 /** One message lists at most this many different states. */
@@ -38,7 +40,10 @@ export function cannotRunError(testnet: string, node: StartingNode, printed: rea
   return new LocalError('node-failed', message, shown.length > 0 ? `${fix}. The node printed:` : fix, detail)
 }
 
-/** Returns the error for nodes that are still starting when the time is over. It blames the machine only if nothing else is known. */
+/**
+ * Returns the error for nodes that are still starting when the time is over. It blames the machine only if nothing else
+ * is known.
+ */
 export function notReadyError(late: readonly StartingNode[], total: number, timeoutMs: number): LocalError {
   const explained = late.map(node => {
     const crash = crashesOf(node).at(-1)

@@ -5,7 +5,10 @@ import type { ReleaseName } from '../../api/testnet/releases.ts'
 import { keptReleases, type Testnet } from '../../api/testnet/testnet.ts'
 import type { NodeRecord, TestnetRecord } from './record.ts'
 
-/** Returns the Testnet of the record with the release that each node has kept. A group has `release: next` if all its nodes do. */
+/**
+ * Returns the Testnet of the record with the release that each node has kept. A group has `release: next` if all its
+ * nodes do.
+ */
 export function testnetAsItRuns(
   record: Pick<TestnetRecord, 'testnet'> & {
     readonly nodes: readonly Pick<NodeRecord, 'name' | 'group' | 'release'>[]

@@ -1,5 +1,5 @@
-// Allows only one experiment at a time on a testnet. The process that runs it owns experiment.json in the testnet's folder.
-// A claim is valid only while that process lives, so a killed one does not block others.
+// Allows only one experiment at a time on a testnet. The process that runs it owns experiment.json in the testnet's
+// folder. A claim is valid only while that process lives, so a killed one does not block others.
 
 import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { z } from 'zod'
@@ -30,7 +30,9 @@ export function claimed(folder: string): ExperimentClaim | undefined {
   return found && isAlive(found) ? found : undefined
 }
 
-/** Claims the testnet. Returns the function that releases it, or the present claim when there is one. Throws LocalError. */
+/**
+ * Claims the testnet. Returns the function that releases it, or the present claim when there is one. Throws LocalError.
+ */
 export function claimTestnet(
   folder: string,
   experiment: string,
@@ -86,7 +88,10 @@ export async function queueForTestnet(
   return undefined
 }
 
-/** Ends the experiment as Ctrl-C would. Resolves when it has ended, or with false when it still runs once `giveUp` aborts. */
+/**
+ * Ends the experiment as Ctrl-C would. Resolves when it has ended, or with false when it still runs once
+ * `giveUp` aborts.
+ */
 export async function abortExperiment(folder: string, running: ExperimentClaim, giveUp: AbortSignal): Promise<boolean> {
   signalProcess(running, 'SIGTERM')
   for (;;) {

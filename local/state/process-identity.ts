@@ -50,7 +50,8 @@ export function findByArgument(isWanted: (argument: string) => boolean): Process
 function linuxIdentity(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
-    // The command name may contain blanks and parentheses, so the fields begin after the last parenthesis (proc_pid_stat(5)).
+    // The command name may contain blanks and parentheses, so the fields begin after the last
+    // parenthesis (proc_pid_stat(5)).
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
     const [state] = fields
     const startTicks = fields[19]

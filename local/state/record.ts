@@ -204,7 +204,10 @@ export const recordedEngine = ({ engine, name }: TestnetRecord) =>
 export const hasAttachedNodes = (record: Pick<TestnetRecord, 'nodes'> | undefined): boolean =>
   record?.nodes[0]?.origin !== undefined
 
-/** Returns the nodes and services without which the testnet has not started. Compose goes on without a service that ends. */
+/**
+ * Returns the nodes and services without which the testnet has not started. Compose goes on without a service
+ * that ends.
+ */
 export function requiredNodes({ testnet, nodes }: TestnetRecord): NodeRecord[] {
   const hasCompose = valueAt(testnet, ['spec', 'compose']) !== undefined
   return nodes.filter(node => !node.joins && !(hasCompose && isService(node)))

@@ -56,8 +56,8 @@ export async function stopTestnet(testnet: LocalTestnet, progress: (text: string
 }
 
 /**
- * Records that the testnet is stopped and its data kept. Never throws: on a full disk the old record stays, and `up` can
- * resume from that too.
+ * Records that the testnet is stopped and its data kept. Never throws: on a full disk the old record stays, and `up`
+ * can resume from that too.
  */
 export function leaveStopped(folder: string, record: TestnetRecord): void {
   emptyTargets(folder)

@@ -9,8 +9,8 @@ const LATE_MS = 500
 const MAX_WAIT_MS = 24 * 3_600_000
 
 /**
- * Starts a process that sends SIGCONT to a process group at `until`, milliseconds since the epoch. Returns the function that
- * cancels it.
+ * Starts a process that sends SIGCONT to a process group at `until`, milliseconds since the epoch. Returns the function
+ * that cancels it.
  */
 export function wakeAt(pid: number, until: number): () => void {
   const waitMs = Math.max(0, until - Date.now()) + LATE_MS

@@ -29,8 +29,8 @@ export interface ControlCalls {
 }
 
 /**
- * Resolves when the testnet supervisor has begun to stop; the data stays. Throws LocalError `supervisor-gone` when it does not
- * answer.
+ * Resolves when the testnet supervisor has begun to stop; the data stays. Throws LocalError `supervisor-gone` when it
+ * does not answer.
  */
 export async function askStop(folder: string): Promise<void> {
   await ask(folder, calls => calls.stop())

@@ -1,4 +1,5 @@
-// Starts the nodes of groups that join later. The heights of the other nodes are requested only while a group waits for one.
+// Starts the nodes of groups that join later. The heights of the other nodes are requested only while a group waits
+// for one.
 import { hasCome } from '../../api/testnet/join-time.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { greatestOf } from '../../testnet/state/convergence.ts'

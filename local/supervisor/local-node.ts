@@ -90,7 +90,8 @@ export class LocalNode {
   }
 
   /**
-   * Ends the process by SIGTERM, and after its grace period (or at once with `force`) by SIGKILL. Resolves when it has ended.
+   * Ends the process by SIGTERM, and after its grace period (or at once with `force`) by SIGKILL. Resolves when it
+   * has ended.
    */
   async stop(force = false): Promise<void> {
     await this.#process.stop(force)
@@ -99,9 +100,9 @@ export class LocalNode {
   }
 
   /**
-   * Resolves when the action is done, with the process that it ended or paused; `start`, `revive` and `restart` do not wait
-   * until the node is ready. Killing a killed node or pausing a paused one only changes the end. Throws when the data
-   * folder cannot be changed as requested.
+   * Resolves when the action is done, with the process that it ended or paused; `start`, `revive` and `restart` do not
+   * wait until the node is ready. Killing a killed node or pausing a paused one only changes the end. Throws when the
+   * data folder cannot be changed as requested.
    */
   async act(action: NodeAction, options: ActionOptions = {}): Promise<ProcessAct> {
     if (this.#record.joins && action !== 'store-jumps')

@@ -1,5 +1,5 @@
-// Serves the metrics of a testnet of this machine (api/metrics/testnet.ts) on a loopback port of its testnet supervisor. Unlike the
-// control endpoint this port needs no token, and serves nothing else.
+// Serves the metrics of a testnet of this machine (api/metrics/testnet.ts) on a loopback port of its testnet
+// supervisor. Unlike the control endpoint this port needs no token, and serves nothing else.
 import type { IncomingMessage } from 'node:http'
 import { testnetMetrics } from '../../api/metrics/testnet.ts'
 import { BranchNames } from '../../chaos/model/chain/branches.ts'

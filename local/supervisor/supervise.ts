@@ -43,8 +43,8 @@ export interface SuperviseOptions {
 }
 
 /**
- * Resolves with the cause of the end when no process is left. Throws LocalError when the nodes did not get ready; then no
- * process is left either. A folder that never had a chain is removed, any other is kept for the next `up`.
+ * Resolves with the cause of the end when no process is left. Throws LocalError when the nodes did not get ready; then
+ * no process is left either. A folder that never had a chain is removed, any other is kept for the next `up`.
  */
 export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   const { root, name, stop, warn } = options

@@ -76,7 +76,10 @@ export class TestnetSupervisor {
     for (const { name, peerId } of nodes) required(this.#nodes.get(name), 'node', name).record.peerId = peerId
   }
 
-  /** Starts all nodes that do not join later. Throws LocalError, before it starts any, when the record cannot be written. */
+  /**
+   * Starts all nodes that do not join later. Throws LocalError, before it starts any, when the record cannot
+   * be written.
+   */
   start(): void {
     writeRecord(this.#options.folder, this.record)
     this.#queue = [...this.#nodes.values()].filter(({ record }) => !record.joins)

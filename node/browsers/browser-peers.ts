@@ -1,5 +1,6 @@
-// The browsers that follow this node. They get the handshake, notifications and answers of every light peer. This class can only
-// read the chain and does not know the stack, so a browser can neither bridge a partition nor count as a peer in a verdict (ADR 34).
+// The browsers that follow this node. They get the handshake, notifications and answers of every light peer. This class
+// can only read the chain and does not know the stack, so a browser can neither bridge a partition nor count as a peer
+// in a verdict (ADR 34).
 
 import type { NodeConfig } from '../../api/configs/node-config.ts'
 import { type BrowserTransport, browserTransports } from '../../api/testnet/browser-transports.ts'

@@ -9,7 +9,9 @@ import { ask, serveStream } from '../stacks/gossipsub/requests.ts'
 import { methodLimits } from '../stacks/limits.ts'
 import type { BrowserConnection, ConnectionEnd } from './connection.ts'
 
-/** node-datachannel 0.33 keeps finished requests in memory until their connection ends. The browser then dials again. */
+/**
+ * node-datachannel 0.33 keeps finished requests in memory until their connection ends. The browser then dials again.
+ */
 export const WEBRTC_LIFETIME_MS = 300_000
 /** A busy tab is slow in each of the round trips of a dial. */
 const DIAL_TIMEOUT_MS = 60_000

@@ -17,8 +17,8 @@ export const transactionBytes = ({ message }: SignedTransaction): number =>
 export const bytesInBody = (signed: SignedTransaction): number => OFFSET_BYTES + transactionBytes(signed)
 
 /**
- * A block whose body is the one that its header names, and no larger than allowed. Only `check` makes one, so a function
- * that takes a CheckedBlock does not hash the body again. Its header and signatures may still be invalid.
+ * A block whose body is the one that its header names, and no larger than allowed. Only `check` makes one, so a
+ * function that takes a CheckedBlock does not hash the body again. Its header and signatures may still be invalid.
  */
 export class CheckedBlock implements Block {
   readonly header: SignedHeader

@@ -36,7 +36,9 @@ export interface ChainBounds {
   readonly maxFinalizedRecords: number
   /** The state is kept for every block that is this close to the head. */
   readonly recentStates: number
-  /** Below `recentStates`, every n-th main-chain state since finality is kept; n doubles while there are more than 64. */
+  /**
+   * Below `recentStates`, every n-th main-chain state since finality is kept; n doubles while there are more than 64.
+   */
   readonly stateSpacing: number
   /** The most states in memory. States share structure, so each costs only what its block changed. */
   readonly maxStates: number

@@ -85,7 +85,8 @@ export class Chain {
 
   /**
    * Starts at genesis, or at the finalized block of a snapshot of the same testnet.
-   * Throws GenesisError when the configuration contradicts itself, DecodeError for a snapshot that is broken or not ours.
+   * Throws GenesisError when the configuration contradicts itself, DecodeError for a snapshot that is broken or
+   * not ours.
    */
   constructor(genesis: Genesis, bounds: Partial<ChainBounds> = {}, snapshot?: Uint8Array) {
     this.genesis = genesis
@@ -101,8 +102,8 @@ export class Chain {
   }
 
   /**
-   * Forgets all blocks and votes, and continues from a finalized block: the last of `records`, each of which is the parent of
-   * the next. `state` is the one after that block.
+   * Forgets all blocks and votes, and continues from a finalized block: the last of `records`, each of which is the
+   * parent of the next. `state` is the one after that block.
    */
   startAt(records: readonly BlockRecord[], state: State | undefined): void {
     const { genesis } = this
@@ -211,8 +212,8 @@ export class Chain {
   }
 
   /**
-   * Executes a block and adds it to the tree. The caller has verified every signature and has held back an `early` block.
-   * `bodies` are those that an earlier result `missing-bodies` listed.
+   * Executes a block and adds it to the tree. The caller has verified every signature and has held back an `early`
+   * block. `bodies` are those that an earlier result `missing-bodies` listed.
    */
   insert(block: CheckedBlock, bodies?: Bodies): InsertResult {
     const place = this.#headers.place(block.header)
@@ -225,8 +226,8 @@ export class Chain {
   }
 
   /**
-   * Adds a block without its body. After a restart that is a block which this node validated and stored; its state follows
-   * by `attachState` or `replay`. In a light node it is a header whose signatures were verified.
+   * Adds a block without its body. After a restart that is a block which this node validated and stored; its state
+   * follows by `attachState` or `replay`. In a light node it is a header whose signatures were verified.
    */
   insertStored(header: SignedHeader): Exclude<InsertResult, MissingState | MissingBodies> {
     const place = this.#headers.place(header)

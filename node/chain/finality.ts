@@ -1,9 +1,9 @@
-// Checkpoint votes and finality. A quorum of the weight on one link source -> target justifies the target; when the target
-// is the next checkpoint after the source, the source is finalized.
-// Source: Buterin and Griffith, "Casper the Friendly Finality Gadget", 2017. One shortcut: a quorum on a link also proves
-// its source justified, because an honest voter names only a source it saw justified and every quorum contains one while
-// less than a third is faulty. So the result depends on the set of votes, not on their order, and a late joiner needs two
-// certificates and not one per checkpoint since genesis.
+// Checkpoint votes and finality. A quorum of the weight on one link source -> target justifies the target; when the
+// target is the next checkpoint after the source, the source is finalized.
+// Source: Buterin and Griffith, "Casper the Friendly Finality Gadget", 2017. One shortcut: a quorum on a link also
+// proves its source justified, because an honest voter names only a source it saw justified and every quorum contains
+// one while less than a third is faulty. So the result depends on the set of votes, not on their order, and a late
+// joiner needs two certificates and not one per checkpoint since genesis.
 import { required } from '../../foundation/required.ts'
 import { MAX_VOTES_PER_VALIDATOR } from './bounds.ts'
 import type { GenesisBlock } from './genesis.ts'

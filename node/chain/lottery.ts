@@ -1,8 +1,9 @@
 // Who may produce the next block, and when: a PoET-like lottery. Each validator signs the parent; the hash of the
 // signature is its uniform draw u, and it waits -ln(u) * difficulty / weight. The shortest of exponential waits is
 // exponential with the sum of the weights, so the mean interval is difficulty / total weight.
-// Source: design.md ("verifiable exponential wait from a signature over the parent, weighted"); Chen et al., "On Security
-// Analysis of Proof-of-Elapsed-Time", 2017. Integers only: consensus must not depend on a platform's logarithm.
+// Source: design.md ("verifiable exponential wait from a signature over the parent, weighted"); Chen et al., "On
+// Security Analysis of Proof-of-Elapsed-Time", 2017. Integers only: consensus must not depend on a
+// platform's logarithm.
 import { digest } from '@chainsafe/as-sha256'
 import { MAX_UINT } from './bounds.ts'
 
@@ -40,7 +41,8 @@ export function drawOf(ticket: Uint8Array): bigint {
 /**
  * Milliseconds the ticket's owner has to wait after its parent's timestamp, at least 1.
  * An ed25519 signer can make several valid signatures of one message, so a dishonest producer can draw more than once;
- * the signature makes the draw checkable by everyone, not unique. A testnet can live with that, a public chain needs a VRF.
+ * the signature makes the draw checkable by everyone, not unique. A testnet can live with that, a public chain needs
+ * a VRF.
  */
 export function waitOf(ticket: Uint8Array, difficulty: number, weight: number): number {
   const wait = (negativeLog(drawOf(ticket)) * BigInt(difficulty)) / (BigInt(weight) << FRACTION_BITS)

@@ -137,7 +137,10 @@ export class Pool {
     return message.amount + message.fee > balance ? 'insufficient-balance' : undefined
   }
 
-  /** Adds a transaction whose signature was verified, or returns why it is refused. Those of own senders are not evicted (ADR 7). */
+  /**
+   * Adds a transaction whose signature was verified, or returns why it is refused. Those of own senders are not evicted
+   * (ADR 7).
+   */
   add(signed: SignedTransaction, accountAt: AccountReader, isOwn = false): AddResult {
     const entry = this.#entryOf(signed)
     const { id, sender } = entry
@@ -334,7 +337,8 @@ export class Pool {
     if (reverted.length === 0) return { returned: [], dropped: [] }
     const included = new Set(applied.map(signed => transactionId(signed, this.#domain)))
     const lost = reverted.map(signed => this.#entryOf(signed)).filter(({ id }) => !included.has(id))
-    // Gossip may have brought one back before the reorg did. The limit of a sender does not apply, or it would leave a gap.
+    // Gossip may have brought one back before the reorg did. The limit of a sender does not apply, or it would leave
+    // a gap.
     for (const entry of lost)
       if (!this.has(entry.id) && entry.nonce >= accountAt(entry.signed.message.sender).nonce)
         this.#place(entry, this.ownSenders.has(entry.sender))

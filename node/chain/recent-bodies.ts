@@ -1,4 +1,5 @@
-// Decoded bodies of the latest blocks, for merges and reorgs. They are bounded by encoded bytes; older ones are in the store.
+// Decoded bodies of the latest blocks, for merges and reorgs. They are bounded by encoded bytes; older ones are in
+// the store.
 import { bytesInBody } from './body.ts'
 import type { Hash, SignedTransaction } from './types.ts'
 

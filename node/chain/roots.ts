@@ -1,7 +1,7 @@
 // What identifies an object and what is signed: every signed root names the kind of the object and the genesis, so a
 // signature made for one kind or one testnet is invalid in another.
-// Headers and bodies have SSZ hash-tree-roots (Merkle proofs for light nodes); a transaction is hashed flat over its SSZ
-// bytes, which costs 5 compressions instead of the 40 of a root through a 64 KiB payload tree that no proof uses.
+// Headers and bodies have SSZ hash-tree-roots (Merkle proofs for light nodes); a transaction is hashed flat over its
+// SSZ bytes, which costs 5 compressions instead of the 40 of a root through a 64 KiB payload tree that no proof uses.
 import { digest } from '@chainsafe/as-sha256'
 import { setHasher } from '@chainsafe/persistent-merkle-tree'
 import { hasher } from '@chainsafe/persistent-merkle-tree/hasher/as-sha256'
@@ -62,7 +62,10 @@ interface TransactionDigest {
   /** The transaction's leaf in a body is cached, because competing blocks need it again. */
   leaf: { readonly signature: Uint8Array; readonly root: Uint8Array } | undefined
 }
-/** A hidden property, which a changed copy does not inherit. A WeakMap of all transactions made an import a tenth slower. */
+/**
+ * A hidden property, which a changed copy does not inherit. A WeakMap of all transactions made an import a
+ * tenth slower.
+ */
 const DIGEST = Symbol('digest')
 
 function digestOf(

@@ -1,5 +1,5 @@
-// The wire and disk form of every object: SSZ, one canonical encoding each. Decoders check the length before anything is
-// allocated, refuse non-canonical offsets, trailing bytes and integers above 2^53-1, and throw DecodeError only.
+// The wire and disk form of every object: SSZ, one canonical encoding each. Decoders check the length before anything
+// is allocated, refuse non-canonical offsets, trailing bytes and integers above 2^53-1, and throw DecodeError only.
 // Source: the SSZ specification (ethereum/consensus-specs, ssz/simple-serialize.md).
 import {
   ByteListType,
@@ -80,7 +80,10 @@ export const genesisType = new ContainerType({
   accounts: new ListCompositeType(new ContainerType({ address: bytes32, balance: uint64 }), MAX_GENESIS_ACCOUNTS),
 })
 
-/** The genesis of a DAG, or of a chain with execution clients. A plain chain has no such field, so that its hash stays what it was. */
+/**
+ * The genesis of a DAG, or of a chain with execution clients. A plain chain has no such field, so that its hash stays
+ * what it was.
+ */
 export const variantGenesisType = new ContainerType({ variant: new ByteListType(32), configuration: genesisType })
 
 /** Bytes that are not the canonical encoding of the expected object. */
@@ -163,7 +166,9 @@ export function decodeHeaders(bytes: Uint8Array): readonly SignedHeader[] {
   return headers
 }
 
-/** The bytes of bodies, which must not change. The encoding is canonical, so they are stored and forwarded as they are. */
+/**
+ * The bytes of bodies, which must not change. The encoding is canonical, so they are stored and forwarded as they are.
+ */
 const bodyBytes = new WeakMap<readonly SignedTransaction[], Uint8Array>()
 
 export function encodeBody(body: readonly SignedTransaction[]): Uint8Array {
@@ -195,7 +200,10 @@ export function decodeBody(bytes: Uint8Array): readonly SignedTransaction[] {
 export const encodeBlock = (block: Block): Uint8Array =>
   joinBlock(encodeHeader(block.header), encodeBody(block.transactions))
 
-/** The latest blocks, which compact relay reads again. They are few, because decoded transactions take four times their bytes. */
+/**
+ * The latest blocks, which compact relay reads again. They are few, because decoded transactions take four times
+ * their bytes.
+ */
 const decodedBlocks = new Map<Uint8Array, Block>()
 const MAX_DECODED_BLOCKS = 4
 

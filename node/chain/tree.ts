@@ -166,7 +166,9 @@ export class BlockTree {
     return left && right
   }
 
-  /** Makes the main chain end in `head`. Returns the blocks that left it (head first) and that joined it (oldest first). */
+  /**
+   * Makes the main chain end in `head`. Returns the blocks that left it (head first) and that joined it (oldest first).
+   */
   setHead(from: BlockRecord, head: BlockRecord): { reverted: Hash[]; applied: Hash[]; ancestor: BlockRecord } {
     const applied: Hash[] = []
     let ancestor = head

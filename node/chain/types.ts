@@ -79,7 +79,9 @@ export interface BlockRecord {
   readonly difficulty: number
   /** Cumulative work from genesis, this block included. */
   readonly work: bigint
-  /** Its merge set: what is in its past and not in the selected parent's, in the order of execution. Empty on a chain. */
+  /**
+   * Its merge set: what is in its past and not in the selected parent's, in the order of execution. Empty on a chain.
+   */
   readonly merged: readonly Hash[]
   readonly header: SignedHeader
 }

@@ -1,5 +1,5 @@
-// Keeps an execution client on the node's chain. `build`, `check` and `follow` need a chain that does not change meanwhile: call
-// them during an import or inside `Importer.exclusive`.
+// Keeps an execution client on the node's chain. `build`, `check` and `follow` need a chain that does not change
+// meanwhile: call them during an import or inside `Importer.exclusive`.
 
 import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 import {
@@ -92,7 +92,10 @@ export class Payloads {
     return this.transactionIds(reverted).filter(id => !kept.has(id))
   }
 
-  /** Gives the client the stored blocks up to this one that it lost in a crash. Returns why it refuses one, or undefined. */
+  /**
+   * Gives the client the stored blocks up to this one that it lost in a crash. Returns why it refuses one,
+   * or undefined.
+   */
   async #replayTo(newest: Hash): Promise<string | undefined> {
     const missing: Hash[] = []
     let known = newest
@@ -123,7 +126,9 @@ export class Payloads {
   }
 }
 
-/** Begins the work again when the client was restarted in it, so that the client first gets the blocks that it has lost. */
+/**
+ * Begins the work again when the client was restarted in it, so that the client first gets the blocks that it has lost.
+ */
 async function acrossRestarts<T>(work: () => Promise<T>): Promise<T> {
   for (;;) {
     try {

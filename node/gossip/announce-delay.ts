@@ -1,5 +1,5 @@
-// How long a node waits before it announces a block to the peers that its usual gossip left out. The wait lets that gossip
-// arrive first, so that an announcement causes a download only where peers hold blocks back (ADR 6).
+// How long a node waits before it announces a block to the peers that its usual gossip left out. The wait lets that
+// gossip arrive first, so that an announcement causes a download only where peers hold blocks back (ADR 6).
 import type { Defences } from '../../api/control/attack.ts'
 import type { PeerInfo } from '../port/stack.ts'
 

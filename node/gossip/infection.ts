@@ -48,8 +48,8 @@ export type InfectionEvent =
   /** The peer sent something else under the item's id, or answered that it does not have it. */
   | { readonly kind: 'unserved'; readonly item: ItemId; readonly from: PeerId }
   /**
-   * This node has the item and all it depends on, and found it valid: it may be offered to others. With `awaitsSweep` it does
-   * not finish before `sweep`.
+   * This node has the item and all it depends on, and found it valid: it may be offered to others. With `awaitsSweep`
+   * it does not finish before `sweep`.
    */
   | { readonly kind: 'held'; readonly item: ItemId; readonly awaitsSweep?: boolean }
   /** Offers a held item to all peers that were not asked yet: those that took it may have lied, and relay nothing. */

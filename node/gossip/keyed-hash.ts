@@ -11,8 +11,8 @@ const digest = Buffer.alloc(8)
 const input = Buffer.alloc(64)
 
 /**
- * The first `width` bytes of SipHash-2-4 over the signature, little endian. A valid signature stands for the whole transaction;
- * its id does not cover the signature.
+ * The first `width` bytes of SipHash-2-4 over the signature, little endian. A valid signature stands for the whole
+ * transaction; its id does not cover the signature.
  */
 export function keyedHash({ signature }: SignedTransaction, key: Uint8Array, width: number): number {
   input.set(signature)

@@ -1,6 +1,6 @@
 // A Bloom filter of a node's pool, so that a new peer sends only what the node lacks.
-// Encoded as a key and the bits, the lowest of each byte first. Each request has its own key: what one filter hides by chance,
-// the next peer sends.
+// Encoded as a key and the bits, the lowest of each byte first. Each request has its own key: what one filter hides by
+// chance, the next peer sends.
 
 import type { Rng } from '../../foundation/math/random.ts'
 import { required } from '../../foundation/required.ts'
@@ -39,7 +39,10 @@ export const isInFilter = (filter: Uint8Array, transaction: SignedTransaction): 
 /** Returns the byte that has one of the bits of `bitsOf`, which all lie within the filter. */
 const byteOf = (filter: Uint8Array, bit: number): number => required(filter[bit >> 3], 'filter bit', bit)
 
-/** The generator of Park and Miller ("Random number generators: good ones are hard to find", 1988) makes probes of one hash. */
+/**
+ * The generator of Park and Miller ("Random number generators: good ones are hard to find", 1988) makes probes of
+ * one hash.
+ */
 const MODULUS = 2 ** 31 - 1
 const MULTIPLIER = 16_807
 

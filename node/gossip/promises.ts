@@ -1,8 +1,8 @@
-// Compares what peers answer to announcements with what they do. A peer that calls an item new promises to relay it; a peer
-// that calls it known will not fetch it. Source: CasperLabs' specification, "There are two forms of lying".
+// Compares what peers answer to announcements with what they do. A peer that calls an item new promises to relay it; a
+// peer that calls it known will not fetch it. Source: CasperLabs' specification, "There are two forms of lying".
 //
-// A peer may fetch an item that it called new from another node, and often does. But a peer that relays announces items to
-// most of its neighbours. So only a peer that neither fetches from us nor announces anything breaks its promises.
+// A peer may fetch an item that it called new from another node, and often does. But a peer that relays announces items
+// to most of its neighbours. So only a peer that neither fetches from us nor announces anything breaks its promises.
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { PeerId } from '../port/stack.ts'
 

@@ -1,5 +1,5 @@
-// Fetches from full peers what a light node does not keep, and accepts only what its headers prove. Peers are asked one after
-// the other; one that lies is penalised.
+// Fetches from full peers what a light node does not keep, and accepts only what its headers prove. Peers are asked one
+// after the other; one that lies is penalised.
 import {
   type Account,
   type Block,

@@ -1,4 +1,5 @@
-// The only way for a header into the chain of a light node. The syncer has checked it and verified its signatures before.
+// The only way for a header into the chain of a light node. The syncer has checked it and verified its
+// signatures before.
 import {
   type Chain,
   type Equivocation,

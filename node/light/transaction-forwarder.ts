@@ -1,5 +1,5 @@
-// Forwards the transactions that clients submit to a light node, and remembers their ids: there is no pool that would know
-// them when they are submitted again.
+// Forwards the transactions that clients submit to a light node, and remembers their ids: there is no pool that would
+// know them when they are submitted again.
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { Submission } from '../../runtime/http/view.ts'
 import { encodeBody, type Hash, type SignedTransaction } from '../chain/index.ts'

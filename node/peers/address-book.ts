@@ -1,5 +1,6 @@
-// Known peers and the results of dialling them. As in Bitcoin's address manager, addresses that worked (`tried`) are kept
-// apart from those that peers only reported (`new`), and no host, reporting peer or network group can fill the book.
+// Known peers and the results of dialling them. As in Bitcoin's address manager, addresses that worked (`tried`) are
+// kept apart from those that peers only reported (`new`), and no host, reporting peer or network group can fill
+// the book.
 
 import type { Defences } from '../../api/control/attack.ts'
 import type { Rng } from '../../foundation/math/random.ts'
@@ -52,7 +53,10 @@ export interface BookEntry {
   failures: number
   /** A number from 0 to 1 that is drawn at each failure. It spreads the redials of nodes that lost the same peer. */
   jitter: number
-  /** When the connection was lost; null while connected, after this node closed it, or after the peer turned this node away. */
+  /**
+   * When the connection was lost; null while connected, after this node closed it, or after the peer turned this
+   * node away.
+   */
   lostAt: number | null
   latencyMs: number | null
   /** Connections in a row that the peer closed immediately, as it does when it is full or has banned us. */

@@ -9,7 +9,9 @@ const PROTECTED_BY_BLOCKS = 4
 const PROTECTED_BY_GROUP = 4
 const PROTECTED_BY_LATENCY = 4
 const PROTECTED_BY_AGE = 8
-/** With fewer peers the counts shrink in proportion. If all peers were protected, the first to come would stay for ever. */
+/**
+ * With fewer peers the counts shrink in proportion. If all peers were protected, the first to come would stay for ever.
+ */
 const FULL_PROTECTION_FROM = 40
 
 /**

@@ -1,5 +1,6 @@
 // Peer exchange: which signed address records to send, and which received addresses to keep.
-// The answer to method `peers` is one frame per record. The stack verifies their signatures before an address arrives here.
+// The answer to method `peers` is one frame per record. The stack verifies their signatures before an address
+// arrives here.
 
 import { RateLimiter } from '../../foundation/async/rate-limiter.ts'
 import { type Rng, sample } from '../../foundation/math/random.ts'

@@ -1,4 +1,5 @@
-// The table of Kademlia: `k` nodes for every length of prefix their id shares with ours, so many near ones and few far ones.
+// The table of Kademlia: `k` nodes for every length of prefix their id shares with ours, so many near ones and few
+// far ones.
 // Source: CasperLabs' specification, "Node Discovery".
 // The order in a bucket: Maymounkov and Mazières, "Kademlia" (2002), section 2.2.
 //
@@ -40,8 +41,8 @@ export class KademliaTable<Node extends { readonly id: NodeId }> {
   }
 
   /**
-   * This node heard from the peer itself. When its bucket is full, returns the node to ping; `settle` must then be called.
-   * Until then further newcomers to the bucket are ignored.
+   * This node heard from the peer itself. When its bucket is full, returns the node to ping; `settle` must then be
+   * called. Until then further newcomers to the bucket are ignored.
    */
   seen(node: Node): Challenge<Node> | undefined {
     const bucket = this.#bucketOf(node.id)

@@ -1,5 +1,6 @@
 // A node that seems cut off although its slots are full dials scouts: extra peers in network groups where it has none.
-// After Bitcoin's extra outbound peer for a stale tip. Scouts take no slot, so they never delay the redial of a lost peer.
+// After Bitcoin's extra outbound peer for a stale tip. Scouts take no slot, so they never delay the redial of a
+// lost peer.
 
 import { isBehindNat } from '../../api/configs/nat-address.ts'
 import { type Rng, sample } from '../../foundation/math/random.ts'
@@ -36,7 +37,9 @@ export class PartitionSearch {
   /** The wait for the next scout. It is undefined while the node is not cut off. */
   #wait: { readonly since: number; readonly ms: number } | undefined
 
-  /** Ends the trial of a scout that had its time: it takes a free slot, or that of a less useful peer, or is dropped. */
+  /**
+   * Ends the trial of a scout that had its time: it takes a free slot, or that of a less useful peer, or is dropped.
+   */
   settle({ connected, dialling, entries, deliveries }: PolicyState, limits: Limits, now: number): Drop[] {
     for (const id of this.scouts)
       if (!dialling.has(id) && !connected.some(peer => peer.id === id && peer.direction === 'outbound'))

@@ -222,8 +222,8 @@ function planDials(
   const bootstraps = state.entries.filter(entry => isBootstrap(entry) && dialled.some(({ id }) => id === entry.id))
   let bootstrapSlots = MAX_BOOTSTRAP_PEERS - bootstraps.length - pending.filter(isNewBootstrap).length
   const failedBefore = new Set(state.entries.filter(entry => entry.failures > 0).map(entry => entry.id))
-  // A peer that does not answer occupies a slot for a whole time-out: while there are others, such peers get half of the
-  // slots.
+  // A peer that does not answer occupies a slot for a whole time-out: while there are others, such peers get half of
+  // the slots.
   const othersLeft = due.some(entry => entry.failures === 0 && (bootstrapSlots > 0 || !isNewBootstrap(entry)))
   let retries = othersLeft
     ? Math.floor((limits.outbound - outbound) / 2) - [...state.dialling].filter(id => failedBefore.has(id)).length

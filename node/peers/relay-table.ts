@@ -34,8 +34,8 @@ export class RelayTable {
   }
 
   /**
-   * The relays to ask now: peers that reported the node, then reachable peers, which have the most connections. Those that
-   * have failed come last, in the order of their failures.
+   * The relays to ask now: peers that reported the node, then reachable peers, which have the most connections. Those
+   * that have failed come last, in the order of their failures.
    */
   choose(target: PeerId, connected: readonly ConnectedPeer[], now: number): PeerId[] {
     const known = this.#known.get(target)

@@ -1,5 +1,6 @@
-// Scores peers by misbehaviour. A score is at most 0 and decays towards it. Below one threshold the peer is disconnected,
-// below another it is banned. Thresholds and half-life are those of Lodestar's peer score (-20, -50, ten minutes).
+// Scores peers by misbehaviour. A score is at most 0 and decays towards it. Below one threshold the peer is
+// disconnected, below another it is banned. Thresholds and half-life are those of Lodestar's peer score (-20, -50,
+// ten minutes).
 
 import type { PeerPenalty } from '../../api/observing/observation.ts'
 import { required } from '../../foundation/required.ts'

@@ -1,5 +1,5 @@
-// How often a node searches for peers: often while it wants more and searches find some, and not at the same moment as all
-// other nodes.
+// How often a node searches for peers: often while it wants more and searches find some, and not at the same moment as
+// all other nodes.
 
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { Rng } from '../../foundation/math/random.ts'

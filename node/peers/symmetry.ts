@@ -1,6 +1,6 @@
-// Tracks which directions of a peer are connected, for networks whose connections carry messages one way only: a peer is
-// useful when each side has opened one. Source: Casper's network documentation, "Inter-node connections".
-// The names are casper-node's, which however keeps a peer with one direction for ever.
+// Tracks which directions of a peer are connected, for networks whose connections carry messages one way only: a peer
+// is useful when each side has opened one. Source: Casper's network documentation, "Inter-node connections". The names
+// are casper-node's, which however keeps a peer with one direction for ever.
 export type ConnectionDirection = 'incoming' | 'outgoing'
 
 export interface Symmetry {

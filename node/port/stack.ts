@@ -52,11 +52,15 @@ export interface PeerAddress {
 
 /** Callbacks of the node, which the stack calls. None of them may throw. */
 export interface StackEvents {
-  /** A message arrived for the first time. The stack forwards it only after `accept`. `bytes` is at most the topic's limit. */
+  /**
+   * A message arrived for the first time. The stack forwards it only after `accept`. `bytes` is at most the
+   * topic's limit.
+   */
   onGossip(topic: Topic, bytes: Uint8Array, from: PeerId): Promise<ValidationResult>
   /**
    * A block that the stack fetched from the peer because others build on it. Resolves to `accept` when the chain has
-   * imported it, to `ignore` when a parent is missing or the block is ahead of our clock, and to `reject` when it is invalid.
+   * imported it, to `ignore` when a parent is missing or the block is ahead of our clock, and to `reject` when it
+   * is invalid.
    */
   onFetchedBlock(bytes: Uint8Array, from: PeerId): Promise<ValidationResult>
   /** A message arrived again. */
@@ -150,13 +154,16 @@ export interface Stack {
   addresses(): readonly string[]
   start(events: StackEvents, stackView: StackView): Promise<void>
   stop(): Promise<void>
-  /** Dials the peer. Resolves when the connection is secure and the peer has proved its identity; rejects with RequestFailed. */
+  /**
+   * Dials the peer. Resolves when the connection is secure and the peer has proved its identity; rejects
+   * with RequestFailed.
+   */
   connect(peer: PeerAddress, options: RequestOptions): Promise<void>
   /** Closes every connection to the peer. */
   disconnect(peer: PeerId, reason: string): Promise<void>
   /**
-   * Gossips an object of this node, or one that it fetched by request. Resolves to the number of peers that took it at once;
-   * 0 if the object was gossiped before. Rejects with ObjectTooLarge.
+   * Gossips an object of this node, or one that it fetched by request. Resolves to the number of peers that took it at
+   * once; 0 if the object was gossiped before. Rejects with ObjectTooLarge.
    */
   publish(topic: Topic, bytes: Uint8Array): Promise<number>
   /** Sends one frame and yields the frames of the answer. Rejects with RequestFailed. */
@@ -199,11 +206,13 @@ export interface Stack {
 /** Deadline for a punch. Circuit relay and DCUtR take about ten round trips through the relay. */
 export const PUNCH_TIMEOUT_MS = 10_000
 
-/** NAT traversal (docs/how-it-works/built-in-node.md). Only the full nodes of a testnet with `reachable: false` have it. */
+/**
+ * NAT traversal (docs/how-it-works/built-in-node.md). Only the full nodes of a testnet with `reachable: false` have it.
+ */
 export interface Traversal {
   /**
-   * Asks a peer behind NAT, through a connected relay, to dial this node. Once it resolves, the peer's NAT admits our dial.
-   * Rejects when the relay is not connected to the peer, or the signal aborts.
+   * Asks a peer behind NAT, through a connected relay, to dial this node. Once it resolves, the peer's NAT admits our
+   * dial. Rejects when the relay is not connected to the peer, or the signal aborts.
    */
   punch(peer: PeerId, relay: PeerId, signal: AbortSignal): Promise<void>
   /** Serves a request of method `peers` that has a body, if the traversal uses those. Throws RequestRefused. */

@@ -1,5 +1,5 @@
-// Decides when a validator without a record of its signatures may sign. It is new, or it has lost its data and with them its
-// last vote and its blocks (ADR 4).
+// Decides when a validator without a record of its signatures may sign. It is new, or it has lost its data and with
+// them its last vote and its blocks (ADR 4).
 import { MISSING_PEERS_MS } from '../../api/control/wipe.ts'
 import type { Millis } from '../chain/types.ts'
 
@@ -12,7 +12,9 @@ export const PEER_PATIENCE_MS = 15_000
 export const STANDSTILL_MS = 7_000
 
 export interface PeerProgress {
-  /** We have the head and the justified checkpoint of its status, or better ones, and have asked it for our last vote. */
+  /**
+   * We have the head and the justified checkpoint of its status, or better ones, and have asked it for our last vote.
+   */
   readonly isCaughtUp: boolean
   /** For how long we have not been caught up with it, over all its connections. */
   readonly waitedMs: Millis

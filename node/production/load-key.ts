@@ -1,4 +1,5 @@
-// Keys for signing load. libsodium gives the same signatures as OpenSSL (foundation/secrets/ed25519.ts) in less than half the time.
+// Keys for signing load. libsodium gives the same signatures as OpenSSL (foundation/secrets/ed25519.ts) in less than
+// half the time.
 import sodium from 'sodium-native'
 import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 

@@ -1,5 +1,5 @@
-// The order in which a producer of a DAG takes the senders of its pool. It differs by producer and parent, so that blocks
-// made in parallel carry different transactions when they cannot hold all.
+// The order in which a producer of a DAG takes the senders of its pool. It differs by producer and parent, so that
+// blocks made in parallel carry different transactions when they cannot hold all.
 import { digest } from '@chainsafe/as-sha256'
 import { fromHex, type Hash } from '../chain/index.ts'
 

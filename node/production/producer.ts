@@ -39,8 +39,8 @@ const LONGEST_TIMER_MS = 3_600_000
 /** In a DAG a draw that ends within this share of the block interval is finished even if another block came first. */
 const FINISHED_SHARE = 0.5
 /**
- * How many blocks a better chain may be ahead of ours. A node that is further behind would build on one old head after the
- * other, and burden all nodes with useless blocks.
+ * How many blocks a better chain may be ahead of ours. A node that is further behind would build on one old head after
+ * the other, and burden all nodes with useless blocks.
  */
 const MAX_BEHIND = 2
 /** This many parents are remembered, so that none of them gets a second block. */

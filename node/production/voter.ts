@@ -1,4 +1,5 @@
-// Casts this validator's finality votes. A vote is synced to disk before it is sent: a restart must not vote against itself.
+// Casts this validator's finality votes. A vote is synced to disk before it is sent: a restart must not vote
+// against itself.
 
 import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 import { type Chain, decodeVote, encodeVote, type SignedVote, toHex, voteSigningRoot } from '../chain/index.ts'
@@ -54,8 +55,8 @@ export class Voter {
   }
 
   /**
-   * Begins to vote, on checkpoints above the height of the chain that the node has caught up with: it may have voted on lower
-   * ones before it lost its data. Does nothing when it has joined before.
+   * Begins to vote, on checkpoints above the height of the chain that the node has caught up with: it may have voted on
+   * lower ones before it lost its data. Does nothing when it has joined before.
    */
   async join(height: number): Promise<void> {
     if (this.hasJoined) return

@@ -31,8 +31,8 @@ export async function openRecord(bytes: Uint8Array): Promise<PeerAddress | null>
 }
 
 /**
- * Reads a peer's answer to method `peers` and reports the addresses to the node, also when the answer breaks off. Reports
- * the peer when a record is invalid.
+ * Reads a peer's answer to method `peers` and reports the addresses to the node, also when the answer breaks off.
+ * Reports the peer when a record is invalid.
  */
 export async function receiveRecords(
   answer: AsyncIterable<Uint8Array>,

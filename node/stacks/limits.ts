@@ -1,4 +1,5 @@
-// Limits on what a peer may send, for every stack. A length is compared with its limit before memory is allocated for it.
+// Limits on what a peer may send, for every stack. A length is compared with its limit before memory is allocated
+// for it.
 import { MAX_TRANSACTION_MESSAGE_BYTES, type Method, ObjectTooLarge, type Topic } from '../port/stack.ts'
 
 const KIB = 1_024

@@ -1,7 +1,9 @@
 // Chooses between two connections to the same peer: both ends must keep the same one.
 import type { PeerId } from '../port/stack.ts'
 
-/** Two connections opened within this time are a simultaneous dial; a later one means that the peer has lost the first. */
+/**
+ * Two connections opened within this time are a simultaneous dial; a later one means that the peer has lost the first.
+ */
 const SIMULTANEOUS_MS = 5_000
 
 type Direction = 'inbound' | 'outbound'

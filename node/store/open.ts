@@ -1,4 +1,5 @@
-// Opens the store of a node and restores its chain. A damaged store is replaced by an empty one, which sync fills again.
+// Opens the store of a node and restores its chain. A damaged store is replaced by an empty one, which sync
+// fills again.
 import type { NodeConfig } from '../../api/configs/node-config.ts'
 import type { Log } from '../../runtime/observe/log.ts'
 import { type Chain, genesisBlock } from '../chain/index.ts'

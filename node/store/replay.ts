@@ -12,7 +12,10 @@ import {
 } from '../chain/index.ts'
 import type { Store } from './store.ts'
 
-/** Computes the states that lead to a block from stored bodies. Returns the first block that is missing or breaks a rule. */
+/**
+ * Computes the states that lead to a block from stored bodies. Returns the first block that is missing or breaks
+ * a rule.
+ */
 export async function replayTo(chain: Chain, store: Store, hash: Hash): Promise<Hash | undefined> {
   for (const missing of chain.missingStates(hash)) {
     const header = await store.header(missing)
@@ -63,7 +66,10 @@ export async function revertedWith(store: Store, hash: Hash, domain: Uint8Array)
   return (await storedExecutions(store, hash, domain, true)) ?? (await bodyOf(store, hash))
 }
 
-/** Reads what a block executed. Returns undefined when a body is missing, or it `merges` and was never on the main chain. */
+/**
+ * Reads what a block executed. Returns undefined when a body is missing, or it `merges` and was never on the
+ * main chain.
+ */
 export async function storedExecutions(
   store: Store,
   hash: Hash,

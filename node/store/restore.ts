@@ -25,8 +25,8 @@ const MAX_REPLAY_BLOCKS = 512
 const UNFINALIZED_DEPTH = 64
 
 /**
- * Restores the stored chain. Headers were validated before they were stored, so only states are computed again: from the
- * last snapshots, or from genesis. Throws GenesisError, or StoreError when the store is damaged or unreadable.
+ * Restores the stored chain. Headers were validated before they were stored, so only states are computed again: from
+ * the last snapshots, or from genesis. Throws GenesisError, or StoreError when the store is damaged or unreadable.
  */
 export function restoreChain(genesis: Genesis, store: Store): Promise<Chain> {
   return orStoreError(store, async () => {

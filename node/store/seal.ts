@@ -20,7 +20,10 @@ const CHECKSUMS_FILE = 'CHECKSUMS'
 /** This file has the last vote and its checksum. */
 const VOTE_FILE = 'VOTE'
 
-/** A log of this size becomes a table, and is in memory until then. With a quarter of it, a sync of the chain is a fifth slower. */
+/**
+ * A log of this size becomes a table, and is in memory until then. With a quarter of it, a sync of the chain is a
+ * fifth slower.
+ */
 export const MAX_LOG_BYTES = 4 * 1024 * 1024
 /** About what LevelDB needs in memory for an operation, besides its key and value. */
 const OPERATION_BYTES = 32
@@ -83,7 +86,10 @@ export class Seal {
     if (!(this.#lastBatch >= Number(synced))) throw damagedStore(this.#directory, 'it has lost writes that were synced')
   }
 
-  /** Writes the operations. Each batch removes the number of the one before it, which therefore stays if a batch is lost. */
+  /**
+   * Writes the operations. Each batch removes the number of the one before it, which therefore stays if a batch
+   * is lost.
+   */
   async write(db: Level, operations: readonly StoreOperation[], mustSync: boolean): Promise<void> {
     const numbered: StoreOperation[] = [
       ...operations,
@@ -106,8 +112,8 @@ export class Seal {
   }
 
   /**
-   * LevelDB does not sync a full log when it begins the next, so a power loss could leave a gap between them. We choose that
-   * moment instead, and sync every batch around it.
+   * LevelDB does not sync a full log when it begins the next, so a power loss could leave a gap between them. We choose
+   * that moment instead, and sync every batch around it.
    */
   async #changeLogs(db: Level): Promise<void> {
     this.#isChangingLogs = true

@@ -173,7 +173,10 @@ export class Store {
     return this.#base
   }
 
-  /** Moves the store to a snapshot, atomically, and syncs. `main` is the new main chain from height 1 to the snapshot's block. */
+  /**
+   * Moves the store to a snapshot, atomically, and syncs. `main` is the new main chain from height 1 to the
+   * snapshot's block.
+   */
   async setBase(main: readonly Hash[], snapshot: Uint8Array): Promise<void> {
     const above = Math.max(0, (await this.mainHeight()) - main.length)
     await this.#write(

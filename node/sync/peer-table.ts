@@ -80,7 +80,8 @@ export function succeeded(peer: SyncPeer): void {
 /** Takes an announced head. A new one clears what was recorded against the old one. */
 export function announce(peer: SyncPeer, head: AnnouncedHead, now: Millis): void {
   if (peer.head?.hash === head.hash) {
-    // A status adds the work, which gossip lacks, and never delays the request for a head that could be fetched already.
+    // A status adds the work, which gossip lacks, and never delays the request for a head that could be
+    // fetched already.
     peer.head = { ...head, work: head.work ?? peer.head.work, fetchFrom: Math.min(head.fetchFrom, peer.head.fetchFrom) }
     return
   }

@@ -1,5 +1,5 @@
-// Decides which bodies to request from which peer: the oldest first, of branches that would win, in requests sized by each
-// peer's speed.
+// Decides which bodies to request from which peer: the oldest first, of branches that would win, in requests sized by
+// each peer's speed.
 import type { Hash, Millis } from '../chain/types.ts'
 import {
   LATE_MS,
@@ -79,8 +79,8 @@ export function planBodies(state: SyncState, now: Millis): SyncEffect[] {
     // If each imported block made room for a request of its own, the requests would cost more than their bodies.
     if (wanted.size === 0 || (isImportSlower && room < Math.min(peer.chunk, wanted.size))) break
     const share = Math.max(MIN_CHUNK, Math.ceil(wanted.size / (idle.length - index)))
-    // When the limits are reached and only the next block is missing, it may still be fetched, else sync would stall for
-    // ever.
+    // When the limits are reached and only the next block is missing, it may still be fetched, else sync would stall
+    // for ever.
     const stuck = state.queue.length === 0 && state.importing === 0 && !anyBodies(state)
     const count = Math.min(peer.chunk, share, Math.max(room, stuck ? 1 : 0))
     const { sure, likely } = reach(state, peer, bestHeight)

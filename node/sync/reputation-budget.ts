@@ -1,5 +1,5 @@
-// Peers that have lost their reputation share one small budget, so that more identities get no more bytes. The budget of a single
-// peer (limits.ts) cannot stop a flood: it must let an honest peer synchronise at full speed.
+// Peers that have lost their reputation share one small budget, so that more identities get no more bytes. The budget
+// of a single peer (limits.ts) cannot stop a flood: it must let an honest peer synchronise at full speed.
 
 import { RateLimiter } from '../../foundation/async/rate-limiter.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
@@ -35,7 +35,9 @@ export class ReputationBudget {
     this.#sources = sources
   }
 
-  /** Whether the peer has recently fetched twice as many bodies as the chain has, which synchronisation does not need. */
+  /**
+   * Whether the peer has recently fetched twice as many bodies as the chain has, which synchronisation does not need.
+   */
   isGreedy(peer: PeerId, now: Millis): boolean {
     return this.#isTooMany(this.#fetched(peer, now))
   }

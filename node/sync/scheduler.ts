@@ -1,7 +1,7 @@
 // Brings the chain up to the best head among the peers: headers from the peer with the best claim, checked before any
-// body is requested, then bodies from many peers at once, imported parents first. Catching up by one block, joining late
-// and taking the other side's chain after a partition are the same process with nearer or farther targets. Every event is
-// followed by planning: a better head is requested in the same step in which it is announced.
+// body is requested, then bodies from many peers at once, imported parents first. Catching up by one block, joining
+// late and taking the other side's chain after a partition are the same process with nearer or farther targets. Every
+// event is followed by planning: a better head is requested in the same step in which it is announced.
 // Source: Bitcoin Core's headers-first download with parallel block fetching.
 import type { Millis } from '../chain/types.ts'
 import { bodiesEnded, bodyArrived, bodyMissing, bodyRefuted } from './body-answers.ts'

@@ -72,7 +72,8 @@ export async function* serve(
     yield frame
     const verdict = method === 'bodies' ? byReputation(context, from, method) : undefined
     if (verdict?.kind !== 'limited') continue
-    // The client requests the remaining bodies again. It counts as a refusal, or a flood at the budget's pace would never end.
+    // The client requests the remaining bodies again. It counts as a refusal, or a flood at the budget's pace would
+    // never end.
     if (verdict.punish) context.punish(from, 'sync-rate-limited')
     return
   }

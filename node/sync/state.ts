@@ -47,8 +47,8 @@ export interface HeaderCheck {
 }
 
 /**
- * What is synchronised. `headers`: a light node keeps no bodies. `finality`: the network stack fetches blocks itself, so
- * only certificates are requested.
+ * What is synchronised. `headers`: a light node keeps no bodies. `finality`: the network stack fetches blocks itself,
+ * so only certificates are requested.
  */
 export type SyncScope = 'blocks' | 'headers' | 'finality'
 

@@ -7,15 +7,17 @@ import { LIGHT, type Status } from '../sync/messages.ts'
 import { judgeStatus, type StatusVerdict } from '../sync/status.ts'
 
 /**
- * A peer whose head was not reported for this long is asked. A shorter interval would only cost both sides time: important
- * news comes sooner, by gossip, with a new connection or after a reorg.
+ * A peer whose head was not reported for this long is asked. A shorter interval would only cost both sides time:
+ * important news comes sooner, by gossip, with a new connection or after a reorg.
  */
 const STATUS_INTERVAL_MS = 6_000
 /** A connection without a handshake is closed after this. */
 const HANDSHAKE_MS = 5_000
 /** Our status goes to one peer at most this often, however our head moves. */
 const PUSH_INTERVAL_MS = 250
-/** How many peers are notified of a new head at a time. They pass it on, so that not all of them sync from this node. */
+/**
+ * How many peers are notified of a new head at a time. They pass it on, so that not all of them sync from this node.
+ */
 const PUSHED_TO = 3
 /** How long the answer to a wrong peer's status may take to leave before the connection is closed. */
 const FAREWELL_MS = 250
@@ -174,8 +176,8 @@ export class Contacts {
   }
 
   /**
-   * Sends our status to peers whose last status had less work: to a few now, and to more with each tick. The more blocks were
-   * `reverted`, the more peers get it. After a partition, a whole side is still on the old branch.
+   * Sends our status to peers whose last status had less work: to a few now, and to more with each tick. The more
+   * blocks were `reverted`, the more peers get it. After a partition, a whole side is still on the old branch.
    */
   push(reverted = 0): void {
     const { work } = this.#parts.ownStatus().head

@@ -1,5 +1,6 @@
-// GET /v1/sync/:method/:request: the requests of a light node, for a client that is not a peer, such as a browser outside a cluster.
-// The request and the frames of the answer are those of node/sync, in hex. Nothing here changes the node or its peers.
+// GET /v1/sync/:method/:request: the requests of a light node, for a client that is not a peer, such as a browser
+// outside a cluster. The request and the frames of the answer are those of node/sync, in hex. Nothing here changes the
+// node or its peers.
 import type { RequestHandler } from 'express'
 import { steadyNow } from '../../runtime/clock.ts'
 import { type HttpCode, HttpError } from '../../runtime/http/errors.ts'

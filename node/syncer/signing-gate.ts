@@ -1,5 +1,5 @@
-// Runs production/first-signature.ts over a stack: compares the chain with the statuses of peers, and asks each peer for the
-// last vote of this validator. Votes are in no block, so sync does not bring them.
+// Runs production/first-signature.ts over a stack: compares the chain with the statuses of peers, and asks each peer
+// for the last vote of this validator. Votes are in no block, so sync does not bring them.
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { MAX_CLOCK_DRIFT_MS } from '../chain/bounds.ts'
 import { type Address, type Chain, decodeVote, type SignedVote, toHex, voteSigningRoot } from '../chain/index.ts'
@@ -77,7 +77,10 @@ export class SigningGate {
     this.#witnesses.delete(peer)
   }
 
-  /** Returns true when the validator may sign. Call it several times a second: it also measures how long nothing has changed. */
+  /**
+   * Returns true when the validator may sign. Call it several times a second: it also measures how long nothing
+   * has changed.
+   */
   poll(): boolean {
     const { chain, expectedPeers, startedAt } = this.#parts
     const now = this.#parts.now()

@@ -1,4 +1,5 @@
-// Serves the parts of a snapshot from the chain and the store. Nothing is prepared: a state is immutable, and is cut on request.
+// Serves the parts of a snapshot from the chain and the store. Nothing is prepared: a state is immutable, and is cut
+// on request.
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { finalizes } from '../chain/finality.ts'
 import { type Chain, decodeHeader, encodeCertificate, encodeHeaders, type Hash, type State } from '../chain/index.ts'

@@ -1,5 +1,5 @@
-// Runs synchronisation over a stack: handshakes, the scheduler's effects, and the requests of peers. node/sync decides; this
-// class connects it to the stack, the clock and the importer.
+// Runs synchronisation over a stack: handshakes, the scheduler's effects, and the requests of peers. node/sync decides;
+// this class connects it to the stack, the clock and the importer.
 import { required } from '../../foundation/required.ts'
 import type { Block, Chain, Hash, Reorg, SignatureJob } from '../chain/index.ts'
 import {
@@ -31,7 +31,10 @@ const LATENCY_MS = 1_000
 /** The most answers in progress, to all peers together and to one. A slow reader must not occupy all places. */
 const MAX_SERVING = 256
 const MAX_SERVING_PER_PEER = 8
-/** Above this only a peer without an answer in progress gets a place, so the usual 125 inbound peers cannot fill them all. */
+/**
+ * Above this only a peer without an answer in progress gets a place, so the usual 125 inbound peers cannot fill
+ * them all.
+ */
 const SHARED_SERVING = 112
 /** Longest wait until a block ahead of our clock is imported again. */
 const MAX_EARLY_MS = 2_000
@@ -145,7 +148,10 @@ export class Syncer {
     this.#state.isHeld = true
   }
 
-  /** Continues from the chain's head, which a snapshot may have moved. Statuses are exchanged first: peers must learn our base, and their heads have moved. */
+  /**
+   * Continues from the chain's head, which a snapshot may have moved. Statuses are exchanged first: peers must learn
+   * our base, and their heads have moved.
+   */
   resume(): void {
     this.#state.isHeld = false
     dropPending(this.#state)

@@ -6,8 +6,8 @@ import { BasicConstraintsExtension, X509CertificateGenerator } from '@peculiar/x
 import { privateKeyOf } from '../../foundation/secrets/ed25519.ts'
 
 /**
- * Each stack uses one algorithm for everything in a connection: the one of its specification, or one that its protocol's
- * clients in other languages support (of these, gRPC's take only p256).
+ * Each stack uses one algorithm for everything in a connection: the one of its specification, or one that its
+ * protocol's clients in other languages support (of these, gRPC's take only p256).
  */
 export type KeyAlgorithm = 'ed25519' | 'p256' | 'p521'
 

@@ -33,8 +33,8 @@ export class Handshakes {
   }
 
   /**
-   * Resolves when both ends have proved their keys. Rejects, and destroys the stream, when the peer cannot or the signal
-   * aborts.
+   * Resolves when both ends have proved their keys. Rejects, and destroys the stream, when the peer cannot or the
+   * signal aborts.
    */
   async secure(stream: Duplex, side: 'client' | 'server', signal?: AbortSignal): Promise<SecureConnection> {
     // This class checks the certificate itself: there is no authority that OpenSSL could verify it by.

@@ -1,5 +1,5 @@
-// Hole punching for stacks without their own. A node sends `relay` to a common peer, which sends `dial` to the node behind
-// NAT, which dials back. Both are JSON bodies of method `peers`, with empty answers.
+// Hole punching for stacks without their own. A node sends `relay` to a common peer, which sends `dial` to the node
+// behind NAT, which dials back. Both are JSON bodies of method `peers`, with empty answers.
 import { z } from 'zod'
 import { RateLimiter } from '../../foundation/async/rate-limiter.ts'
 import { hostComponent } from '../../runtime/wire/addresses.ts'

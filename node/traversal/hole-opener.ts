@@ -1,5 +1,6 @@
-// The part of a hole punch at the node behind NAT: it dials the peer that wants to connect, and closes that connection at once.
-// The peer's own dial makes the lasting connection, so that it counts as inbound here and the limits of both nodes apply.
+// The part of a hole punch at the node behind NAT: it dials the peer that wants to connect, and closes that connection
+// at once. The peer's own dial makes the lasting connection, so that it counts as inbound here and the limits of both
+// nodes apply.
 import { Wire, type WireOptions } from '../../runtime/wire/wire.ts'
 
 /** The hole is open from the start of the dial, whether or not that succeeds. */

@@ -1,4 +1,5 @@
-// The network stack of a node in a testnet with NAT (docs/how-it-works/built-in-node.md). Other nodes do not load this module.
+// The network stack of a node in a testnet with NAT (docs/how-it-works/built-in-node.md). Other nodes do not load
+// this module.
 import { steadyNow } from '../../runtime/clock.ts'
 import type { Stack, Traversal } from '../port/stack.ts'
 import type { AnyStackOptions, createStack } from '../stacks/create.ts'

@@ -1,5 +1,5 @@
-// The NAT in front of a node with `reachable: false`. It admits a connection only from a host that the node has just dialled:
-// address-dependent filtering (RFC 5382, section 4.3). It translates no addresses.
+// The NAT in front of a node with `reachable: false`. It admits a connection only from a host that the node has just
+// dialled: address-dependent filtering (RFC 5382, section 4.3). It translates no addresses.
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import type { MultiaddrConnection, Transport, Upgrader } from '@libp2p/interface'
@@ -11,7 +11,10 @@ import { remoteOf } from '../../runtime/links/transport.ts'
 
 /** How long a dial keeps a hole open. Stacks with a connection for each direction open the second within this. */
 export const HOLE_MS = 10_000
-/** How long an unsolicited connection waits for a hole, as its SYN would be repeated. The two dials of a punch are never exactly simultaneous. */
+/**
+ * How long an unsolicited connection waits for a hole, as its SYN would be repeated. The two dials of a punch are never
+ * exactly simultaneous.
+ */
 const HOLD_MS = 2_000
 /** The most unsolicited connections that wait at one time. Further ones are reset. */
 const MAX_HELD = 256
@@ -39,7 +42,9 @@ export class Nat {
     return { ...this.#counters }
   }
 
-  /** Puts a transport behind the NAT. Apply link rows first, so that a connection that they hold back does not arrive. */
+  /**
+   * Puts a transport behind the NAT. Apply link rows first, so that a connection that they hold back does not arrive.
+   */
   wrap<Components>(factory: (components: Components) => Transport): (components: Components) => Transport {
     return components => {
       const transport = factory(components)

@@ -1,4 +1,5 @@
-// Bounds the work that is in progress. Further work waits in the order of its arrival, and starts in a later turn of the event loop.
+// Bounds the work that is in progress. Further work waits in the order of its arrival, and starts in a later turn of
+// the event loop.
 
 export class Admission {
   readonly #maxCost: number

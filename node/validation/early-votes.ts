@@ -1,5 +1,5 @@
-// Votes whose target block has not arrived. Their signatures are verified, so only a validator can occupy room, and only its
-// own share.
+// Votes whose target block has not arrived. Their signatures are verified, so only a validator can occupy room, and
+// only its own share.
 import { type Address, type Hash, type SignedVote, sameVote, toHex } from '../chain/index.ts'
 
 /**

@@ -1,5 +1,5 @@
-// Limits the transactions that a node takes from empty accounts. They are valid if they pay no fee, and anyone can make any
-// number of them. Source: Bitcoin Core's former `-limitfreerelay`, which also had one budget for all peers.
+// Limits the transactions that a node takes from empty accounts. They are valid if they pay no fee, and anyone can make
+// any number of them. Source: Bitcoin Core's former `-limitfreerelay`, which also had one budget for all peers.
 
 import { RateLimiter } from '../../foundation/async/rate-limiter.ts'
 import { bytesInBody } from '../chain/body.ts'

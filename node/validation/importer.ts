@@ -1,5 +1,6 @@
-// The only way for a block into the chain, from gossip, sync or our own producer. Cheap checks come first, signatures are
-// verified in parallel, and blocks are executed in order. A block is on disk before the chain shows it to other parts.
+// The only way for a block into the chain, from gossip, sync or our own producer. Cheap checks come first, signatures
+// are verified in parallel, and blocks are executed in order. A block is on disk before the chain shows it to
+// other parts.
 import { setImmediate } from 'node:timers/promises'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { steadyNow } from '../../runtime/clock.ts'
@@ -133,7 +134,9 @@ export class Importer {
     return this.#siblings(block) >= maxSiblings ? { kind: 'known' } : body
   }
 
-  /** Imports a block that others build on, so any number of siblings is allowed. Resolves when the block was executed. */
+  /**
+   * Imports a block that others build on, so any number of siblings is allowed. Resolves when the block was executed.
+   */
   async checkAndImport(block: Block, hash: Hash, from: string, receivedAt: number): Promise<ImportOutcome> {
     const running = this.#inFlight.get(hash)
     if (running !== undefined) return await running.outcome
@@ -161,7 +164,10 @@ export class Importer {
     this.#orphans.expire(this.#parts.now(), this.#parts.chain.finalized.height)
   }
 
-  /** Imports a block whose header and signatures are known to be good: sync has verified them, or this node made the block. */
+  /**
+   * Imports a block whose header and signatures are known to be good: sync has verified them, or this node made
+   * the block.
+   */
   async checkBodyAndImport(block: Block, hash: Hash, from: string, receivedAt: number): Promise<ImportOutcome> {
     const running = this.#inFlight.get(hash)
     if (running !== undefined) return await running.outcome
@@ -188,8 +194,8 @@ export class Importer {
   }
 
   /**
-   * Resolves when the next step on the block may begin. Each step on a large block gets a turn of the event loop of its own. If they
-   * followed each other at once, no request would be answered until the last was done.
+   * Resolves when the next step on the block may begin. Each step on a large block gets a turn of the event loop of its
+   * own. If they followed each other at once, no request would be answered until the last was done.
    */
   async giveWay({ transactions }: Pick<Block, 'transactions'>): Promise<void> {
     if (transactions.length < LARGE_BLOCK_TRANSACTIONS) return
@@ -233,7 +239,8 @@ export class Importer {
     const ofRivals = new Map(rivals.flatMap(({ hash }) => this.#executed.get(hash) ?? []).map(it => [idOf(it), it]))
     const unverified = block.transactions.filter(signed => {
       const known = pooled(idOf(signed)) ?? ofRivals.get(idOf(signed))
-      // An id does not cover the signature. A node that skipped a broken one would accept a block that the others refuse.
+      // An id does not cover the signature. A node that skipped a broken one would accept a block that the
+      // others refuse.
       return !known || !equalBytes(known.signature, signed.signature)
     })
     if (await verifier.verify(unverified.map(signed => transactionJob(signed, chain.domain)))) return undefined
@@ -241,8 +248,8 @@ export class Importer {
   }
 
   /**
-   * Stores the block before the chain shows it to any other part. A restart executes stored blocks again. A producer that lost
-   * its own block with its power could sign another one on the same parent.
+   * Stores the block before the chain shows it to any other part. A restart executes stored blocks again. A producer
+   * that lost its own block with its power could sign another one on the same parent.
    */
   async #keep(block: Block, hash: Hash, isOwn: boolean): Promise<void> {
     await this.giveWay(block)

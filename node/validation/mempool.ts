@@ -231,8 +231,8 @@ export class Mempool {
   }
 
   /**
-   * Publishes transactions that a reorg returned to the pool: the winning side never received them. Every node of the losing
-   * side sends the same messages, so gossip carries each once.
+   * Publishes transactions that a reorg returned to the pool: the winning side never received them. Every node of the
+   * losing side sends the same messages, so gossip carries each once.
    */
   respread(ids: readonly Hash[]): void {
     if (ids.length === 0) return
@@ -254,8 +254,9 @@ export class Mempool {
   }
 
   /**
-   * Publishes again what the producers seem to lack; call it regularly with the height of the head. Gossip sends a transaction
-   * once, and if that is lost, no later one of its sender can be included. A node repeats only those of its own senders.
+   * Publishes again what the producers seem to lack; call it regularly with the height of the head. Gossip sends a
+   * transaction once, and if that is lost, no later one of its sender can be included. A node repeats only those of its
+   * own senders.
    */
   repeatStalled(height: number): void {
     if (this.#pool.ownSenders.size === 0 || height < this.#waiting.height + STALLED_AFTER_BLOCKS) return

@@ -10,7 +10,10 @@ import type { SignatureJob } from '../chain/types.ts'
 const MAX_THREADS = 3
 const IDLE_MS = 5_000
 
-/** Keys, messages and signatures in one array. Posting the jobs themselves would copy the whole block that each is a view of. */
+/**
+ * Keys, messages and signatures in one array. Posting the jobs themselves would copy the whole block that each is a
+ * view of.
+ */
 export interface PackedJobs {
   readonly bytes: Uint8Array
   /** Each job has three lengths: of its key, its message and its signature. */

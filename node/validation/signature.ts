@@ -23,7 +23,8 @@ export function areSigned(jobs: readonly SignatureJob[]): boolean {
     jobsOfLargeCalls += jobs.length
     if (jobsOfLargeCalls > JOBS_BEFORE_BATCHES) return isValidBatch(jobs)
   }
-  // libsodium accepts nothing that the rule refuses, but it refuses some valid signatures that have a part of small order.
+  // libsodium accepts nothing that the rule refuses, but it refuses some valid signatures that have a part of
+  // small order.
   return jobs.every(job => isWellFormed(job) && (passesLibsodium(job) || isValidBatch([job], native)))
 }
 

@@ -1,4 +1,5 @@
-// Verifies signatures in short slices between the other events of the node. When many wait, as during a sync, threads help.
+// Verifies signatures in short slices between the other events of the node. When many wait, as during a sync,
+// threads help.
 import type { SignatureJob } from '../chain/types.ts'
 import { areSigned } from './signature.ts'
 import { type SignatureThread, signatureThreads } from './signature-thread.ts'
@@ -45,8 +46,9 @@ export class Verifier {
   }
 
   /**
-   * True when every signature is valid. After an invalid one the rest is skipped. Each result is an event of its own, so that
-   * one caller has acted on it before the next continues. Signatures `forPool` wait for those of blocks, votes and sync.
+   * True when every signature is valid. After an invalid one the rest is skipped. Each result is an event of its own,
+   * so that one caller has acted on it before the next continues. Signatures `forPool` wait for those of blocks, votes
+   * and sync.
    */
   verify(jobs: readonly SignatureJob[], { forPool = false } = {}): Promise<boolean> {
     if (jobs.length === 0) return Promise.resolve(true)

@@ -1,5 +1,5 @@
-// Finds the network namespace of a pod in /proc, without the help of the container runtime: the kubelet names the cgroup of each pod
-// after its uid. It needs the machine's process namespace and the capability SYS_PTRACE.
+// Finds the network namespace of a pod in /proc, without the help of the container runtime: the kubelet names the
+// cgroup of each pod after its uid. It needs the machine's process namespace and the capability SYS_PTRACE.
 
 import { closeSync, fstatSync, openSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { required } from '../../foundation/required.ts'
@@ -80,8 +80,8 @@ export function containerProcesses(uid: string, containerId: string): number[] {
 }
 
 /**
- * Opens the namespace of the pod's processes that has the pod's address. Some runtimes have helpers in the pod's cgroup that run
- * in the network of the machine. @throws HttpError, KernelRefused
+ * Opens the namespace of the pod's processes that has the pod's address. Some runtimes have helpers in the pod's cgroup
+ * that run in the network of the machine. @throws HttpError, KernelRefused
  */
 export async function openPodNetwork(uid: string, address: string): Promise<PodNetwork> {
   const tried = new Set([namespaceOf('1'), namespaceOf('self')])

@@ -119,7 +119,10 @@ export function selectionProblem(
   return first && wrong(`${formatPath(first.path)} ${first.message}`, first.fix)
 }
 
-/** Refuses a pod that is a node of another Testnet, because the faults of one would be charged to the chain of the other. */
+/**
+ * Refuses a pod that is a node of another Testnet, because the faults of one would be charged to the chain of
+ * the other.
+ */
 export function sharedPodProblem(
   members: readonly PodMember[],
   testnetOfPod: ReadonlyMap<string, string>,

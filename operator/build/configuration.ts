@@ -23,7 +23,9 @@ export const ADMIN_FILE = 'admin.json'
 export const ADMIN_TOKEN = 'adminToken'
 /** This key of the testnet's Secret has the endpoints and variables that it uses of other testnets. */
 export const USED_FILE = 'used.json'
-/** The API server allows 1 MiB of data in a ConfigMap or, decoded, in a Secret. Some of that is left for the metadata. */
+/**
+ * The API server allows 1 MiB of data in a ConfigMap or, decoded, in a Secret. Some of that is left for the metadata.
+ */
 export const MAX_DATA_BYTES = 1_000_000
 
 export interface Configuration {

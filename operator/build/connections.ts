@@ -1,4 +1,5 @@
-// Decides whether the clients of a testnet connect to each other directly, or through the relays of their sidecars. Pure.
+// Decides whether the clients of a testnet connect to each other directly, or through the relays of their
+// sidecars. Pure.
 
 import { apiSettingsOf } from '../../api/client/client-api.ts'
 import type { RuleViolation } from '../../api/parsing/errors.ts'

@@ -42,7 +42,9 @@ export function whyNotWithSelected(testnet: Testnet, all: readonly Testnet[]): s
     )
 }
 
-/** Returns the policies that open the endpoints of the testnet, and of those that it names, to its pods and to runners. */
+/**
+ * Returns the policies that open the endpoints of the testnet, and of those that it names, to its pods and to runners.
+ */
 export function otherTestnetsPolicies({
   spec,
   expanded: { name },

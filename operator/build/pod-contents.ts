@@ -65,7 +65,8 @@ export function withContents(base: PodSpec, { spec, settings }: BuildInput, grou
           {
             name: processContainer(name),
             ...withImage(image),
-            // Such an init container starts before the node, and gets its SIGTERM only when the node has shut its processes down.
+            // Such an init container starts before the node, and gets its SIGTERM only when the node has shut its
+            // processes down.
             restartPolicy: 'Always',
             command: keeperCommand(name),
             ...shared,

@@ -11,7 +11,10 @@ type PodSpec = NonNullable<Pod['spec']>
 export const nodePodOptions = (spec: Testnet['spec'], group: TestnetGroup, { nodes }: OperatorConfig): PodOptions =>
   onArchitecture(mergePodOptions(nodes.pod, spec.defaults.pod, group.pod), nodes.architecture)
 
-/** Returns the options with a selector for the machines that can run Trellis' images, unless they choose an architecture themselves. */
+/**
+ * Returns the options with a selector for the machines that can run Trellis' images, unless they choose an
+ * architecture themselves.
+ */
 export const onArchitecture = (options: PodOptions, architecture: string | undefined): PodOptions =>
   architecture ? { ...options, nodeSelector: { 'kubernetes.io/arch': architecture, ...options.nodeSelector } } : options
 

@@ -54,8 +54,8 @@ function settingsRevision(spec: Testnet['spec'], group: ProcessGroup): string {
 }
 
 /**
- * Returns the name of the ConfigMap and the Secret of the group's revision. A pod that is created again before its turn in a rollout
- * therefore gets the settings that it had. No group has a dot in its name.
+ * Returns the name of the ConfigMap and the Secret of the group's revision. A pod that is created again before its turn
+ * in a rollout therefore gets the settings that it had. No group has a dot in its name.
  */
 export const revisionObject = (testnet: string, spec: Testnet['spec'], group: ProcessGroup): string =>
   `${groupObject(testnet, group.name)}.${groupRevision(spec, group).slice(0, 10)}`

@@ -48,7 +48,9 @@ type NodeContainer = Container & Required<Pick<Container, 'env' | 'ports' | 'vol
 /** The spec of a node's pod before `withContents` has added to it. */
 type BasePodSpec = Omit<PodSpec, 'containers'> & Required<Pick<PodSpec, 'volumes'>> & { containers: [NodeContainer] }
 
-/** Returns the StatefulSet with partition 0, so that all pods get the newest revision; a rollout raises the partition. */
+/**
+ * Returns the StatefulSet with partition 0, so that all pods get the newest revision; a rollout raises the partition.
+ */
 export function statefulSet(input: BuildInput, group: Group): StatefulSet {
   const { spec, expanded, namespace, owner, settings } = input
   const labels = groupLabels(expanded.name, group.name, group.role)
@@ -197,7 +199,8 @@ function container(
   ofClient: PodClientPorts,
   client?: PodSidecar['container'],
 ): NodeContainer {
-  // Kubernetes updates a mounted directory while the pod runs, but not a single mounted file. Nodes read the roster again.
+  // Kubernetes updates a mounted directory while the pod runs, but not a single mounted file. Nodes read the
+  // roster again.
   const shared = `${CONFIG_DIR}/testnet`
   // Every pod sees only its own files of the group's ConfigMap and Secret.
   const files = [

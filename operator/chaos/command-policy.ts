@@ -27,7 +27,10 @@ export const policyBindings = resource<PolicyBinding>(
   clusterWide,
 )
 
-/** Returns since when the policy is enforced, in milliseconds since the epoch; undefined when it is not, or may not be read. */
+/**
+ * Returns since when the policy is enforced, in milliseconds since the epoch; undefined when it is not, or may not
+ * be read.
+ */
 export async function enforcedSince(api: Api, name: string, signal: AbortSignal): Promise<number | undefined> {
   try {
     const both = await Promise.all([api.get(policies, { name }, signal), api.get(policyBindings, { name }, signal)])

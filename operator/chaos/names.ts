@@ -48,7 +48,10 @@ export const commandLabels = (experiment: string): Record<string, string> => ({
 export const TESTNET_SECRET_DIR = '/etc/trellis-runner/testnet'
 /** Returns where the Secret of another testnet of the run is mounted. `first` is the folder of the first testnet. */
 export const otherSecretDir = (first: string, testnet: string): string => `${first}-${testnet}`
-/** The audience of the token with which a runner proves itself to net agents. The API server accepts it for nothing else. */
+/**
+ * The audience of the token with which a runner proves itself to net agents. The API server accepts it for
+ * nothing else.
+ */
 export const AGENT_AUDIENCE = 'trellis.dev/net-agent'
 /** Where the kubelet keeps that token in the runner's pod. */
 export const AGENT_TOKEN = { folder: '/etc/trellis-runner/agent', file: 'token' } as const

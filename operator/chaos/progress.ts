@@ -1,5 +1,5 @@
-// Decides whether an experiment is done, in progress or stalled. A release may depend on it, so a run is done only if it has
-// passed. Pure.
+// Decides whether an experiment is done, in progress or stalled. A release may depend on it, so a run is done only if
+// it has passed. Pure.
 import type { ObjectProgress } from '../runtime/progress.ts'
 import { isOver, type OperatorStatus } from './run.ts'
 import type { StoredExperiment } from './stored-experiment.ts'

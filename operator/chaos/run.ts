@@ -1,5 +1,5 @@
-// Decides about a single run, from waiting for its turn to its end. Pure. The runner reports its own progress; the operator
-// reports what a runner cannot: that it has not started, or has died.
+// Decides about a single run, from waiting for its turn to its end. Pure. The runner reports its own progress; the
+// operator reports what a runner cannot: that it has not started, or has died.
 import { type EndPhase, type ExperimentStatus, endPhases } from '../../api/cluster/status.ts'
 import { milliseconds } from '../../api/values/units.ts'
 import { runnerPodOptions } from '../build/pod-options.ts'
@@ -18,7 +18,9 @@ import type { ChaosWorld, Removal } from './world.ts'
 
 /** A run is reconciled at this interval while the decision depends on the clock. */
 const REQUEUE_MS = 2_000
-/** How long the Job of a finished run is kept. Without a record, the log of its pod may be all that explains the run. */
+/**
+ * How long the Job of a finished run is kept. Without a record, the log of its pod may be all that explains the run.
+ */
 const JOB_KEPT_MS = { withRecord: 60_000, without: 3_600_000 }
 /** A run waits at most this long for a testnet that is neither provisioned nor stalled, for example at a quota. */
 const PROVISIONED_WITHIN = '1h'

@@ -98,8 +98,8 @@ export function decideSeries(
 }
 
 /**
- * Decides about an experiment that cannot run as it is written. A schedule waits for a correction, so that a typing error does
- * not end it. Any other experiment ends.
+ * Decides about an experiment that cannot run as it is written. A schedule waits for a correction, so that a typing
+ * error does not end it. Any other experiment ends.
  */
 export function decideInvalid(experiment: StoredExperiment, reason: string, message: string, now: number): Decision {
   const before = storedStatus(experiment)

@@ -1,5 +1,5 @@
-// The informers of experiments and their runners: one set for all namespaces, or one for each served namespace. The Testnet
-// controller works without them.
+// The informers of experiments and their runners: one set for all namespaces, or one for each served namespace. The
+// Testnet controller works without them.
 import { InformerSet, type InformerSetOptions } from '../runtime/informers/informer-set.ts'
 import { type Job, type KubeObject, type Pod, resources } from '../runtime/resource.ts'
 import { EXPERIMENT_LABEL, TARGET_LABEL } from './names.ts'

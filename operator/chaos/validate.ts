@@ -236,7 +236,10 @@ export function unlinkedName({ spec }: Pick<ChaosExperiment, 'spec'>, world: Cha
 /** With several testnets, the run takes the first of these standings that any of them has. */
 const urgency: readonly TestnetStanding['is'][] = ['stalled', 'absent', 'starting', 'waiting', 'ready']
 
-/** Returns whether the experiment can start on its testnet and the `others` that are linked with it, and otherwise what it waits for. */
+/**
+ * Returns whether the experiment can start on its testnet and the `others` that are linked with it, and otherwise what
+ * it waits for.
+ */
 export function standingOfAll(
   experiment: ValidExperiment,
   world: ChaosWorld,

@@ -1,5 +1,5 @@
-// GET .../events: the stream of one client. A client that reads too slowly is disconnected, and gets the full state when it
-// connects again.
+// GET .../events: the stream of one client. A client that reads too slowly is disconnected, and gets the full state
+// when it connects again.
 import type { Response } from 'express'
 import type { NodeWatcher } from '../../chaos/target/node-watcher.ts'
 import { HttpError } from '../../runtime/http/errors.ts'

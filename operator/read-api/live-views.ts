@@ -1,5 +1,5 @@
-// Sends the changing views of testnets to listeners. The views of a testnet are made once for all its listeners, at most
-// every MIN_INTERVAL_MS.
+// Sends the changing views of testnets to listeners. The views of a testnet are made once for all its listeners, at
+// most every MIN_INTERVAL_MS.
 import { changesFrame, pictureFrame, type SentViews, viewsOf } from './frames.ts'
 import type { ReadSource, TestnetName } from './source.ts'
 

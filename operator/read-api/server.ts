@@ -1,5 +1,6 @@
-// The operator's read API (api/cluster/read-api.ts): JSON and server-sent events, no writes, no secrets. Clients reach it through
-// the API server's service proxy, which checks their rights. Paths are relative, because the proxy adds a prefix.
+// The operator's read API (api/cluster/read-api.ts): JSON and server-sent events, no writes, no secrets. Clients reach
+// it through the API server's service proxy, which checks their rights. Paths are relative, because the proxy adds
+// a prefix.
 
 import type { Express, Request } from 'express'
 import type { NodeView } from '../../api/cluster/read-api.ts'

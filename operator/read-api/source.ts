@@ -22,9 +22,9 @@ export interface ReadSource {
   nodes(of: TestnetName): readonly NodeView[] | undefined
   heads(of: TestnetName): readonly Branch[] | undefined
   /**
-   * Calls `onChange` whenever the answers about the Testnet may have changed: after changes to it or its pods, and after
-   * poll rounds. It may call often, but not before `subscribe` has returned. Returns the function that ends the
-   * subscription.
+   * Calls `onChange` whenever the answers about the Testnet may have changed: after changes to it or its pods, and
+   * after poll rounds. It may call often, but not before `subscribe` has returned. Returns the function that ends
+   * the subscription.
    */
   subscribe(of: TestnetName, onChange: () => void): () => void
 }

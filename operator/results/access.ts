@@ -27,7 +27,10 @@ export class ResultAccess {
     return this.#keys.get(namespace)?.some(known => isSameSecret(known, key)) === true
   }
 
-  /** Resolves with whether the token was made for this result, for an account of this namespace. @throws ApiError, ConnectionError */
+  /**
+   * Resolves with whether the token was made for this result, for an account of this namespace.
+   * @throws ApiError, ConnectionError
+   */
   async mayWrite(namespace: string, id: string, token: string): Promise<boolean> {
     const owner = await reviewToken(this.#api, token, resultAudience(id), this.#signal)
     return owner?.account?.namespace === namespace

@@ -1,5 +1,5 @@
-// The process of the store of results: `node results.js CONFIG`, where CONFIG is JSON. Logs JSON lines on stdout. Exit codes: 0 after
-// SIGTERM or SIGINT, 3 when it cannot start.
+// The process of the store of results: `node results.js CONFIG`, where CONFIG is JSON. Logs JSON lines on stdout. Exit
+// codes: 0 after SIGTERM or SIGINT, 3 when it cannot start.
 import { Log } from '../../runtime/observe/log.ts'
 import { Api } from '../runtime/api.ts'
 import { credentials } from '../runtime/credentials.ts'

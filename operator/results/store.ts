@@ -1,4 +1,5 @@
-// The results of all namespaces: their blobs in a back end, and an index in memory. Only one process may use a back end.
+// The results of all namespaces: their blobs in a back end, and an index in memory. Only one process may use a
+// back end.
 
 import { Readable } from 'node:stream'
 import pLimit from 'p-limit'
@@ -56,7 +57,10 @@ export class ResultStore {
     this.#now = now
   }
 
-  /** Reads the index. It ignores blobs with other keys than ours, and never deletes them. @throws the back end's error */
+  /**
+   * Reads the index. It ignores blobs with other keys than ours, and never deletes them.
+   * @throws the back end's error
+   */
   static async open(backend: ResultBackend, retention: Retention, now = Date.now): Promise<ResultStore> {
     const store = new ResultStore(backend, retention, now)
     for await (const { key, bytes, writtenAt } of backend.list()) {

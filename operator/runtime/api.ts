@@ -10,7 +10,8 @@ import { type ApiResource, collectionPath, type KubeObject, type ObjectName, obj
 import { type Exchange, type HttpAnswer, Transport } from './transport.ts'
 
 /**
- * A request that takes longer counts as failed, because half-open sockets never answer. The API server's own limit is 60 s.
+ * A request that takes longer counts as failed, because half-open sockets never answer. The API server's own limit is
+ * 60 s.
  */
 const REQUEST_TIMEOUT_MS = 30_000
 /** An answer may have this many bytes. A page of 500 pods is about 5 MB. */

@@ -26,7 +26,9 @@ export interface ControllerOptions {
   readonly metrics: RuntimeMetrics
   readonly onError?: (key: string, error: unknown, retryInMs: number | undefined) => void
   readonly concurrency?: number
-  /** Whether the key needs few writes. One worker takes only such keys, so that they do not wait for many large ones. */
+  /**
+   * Whether the key needs few writes. One worker takes only such keys, so that they do not wait for many large ones.
+   */
   readonly isSmall?: (key: string) => boolean
 }
 

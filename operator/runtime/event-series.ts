@@ -1,5 +1,5 @@
-// Decides which events are written: repeated ones become a series, and the number for each object is limited. Pure, except
-// for its own bounded table.
+// Decides which events are written: repeated ones become a series, and the number for each object is limited. Pure,
+// except for its own bounded table.
 import { RecentMap } from '../../foundation/bounded-map.ts'
 
 export interface ObjectEvent {

@@ -1,5 +1,5 @@
-// Writes events (events.k8s.io/v1) about objects. `record` never waits and never fails; events that cannot be written are
-// counted.
+// Writes events (events.k8s.io/v1) about objects. `record` never waits and never fails; events that cannot be written
+// are counted.
 
 import { randomBytes } from 'node:crypto'
 import { isTerminal, NotLeaderError } from './api-error.ts'

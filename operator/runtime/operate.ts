@@ -1,5 +1,5 @@
-// The lifecycle of an operator process: start the informers, wait for the lease, reconcile, and shut down in an order in
-// which nothing is written after the lease is released.
+// The lifecycle of an operator process: start the informers, wait for the lease, reconcile, and shut down in an order
+// in which nothing is written after the lease is released.
 import { setTimeout as delay } from 'node:timers/promises'
 import { unlessAborted } from '../../foundation/async/unless-aborted.ts'
 import type { Controller } from './controller.ts'
@@ -22,7 +22,9 @@ type ManagedInformer = Pick<Informer<KubeObject>, 'name' | 'run' | 'settled' | '
 type Informers = readonly ManagedInformer[]
 
 export interface OperatorParts {
-  /** The start does not wait for informers that the server refuses: reconcilers check whether their stores have listed. */
+  /**
+   * The start does not wait for informers that the server refuses: reconcilers check whether their stores have listed.
+   */
   readonly informers: Informers
   /** These informers run too, but the start does not wait for them. */
   readonly optionalInformers?: Informers

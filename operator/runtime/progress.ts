@@ -1,4 +1,5 @@
-// Reports how far an object is in the conditions that Helm, Flux and other users of kstatus read (docs/guides/kubernetes/gitops.md). Pure.
+// Reports how far an object is in the conditions that Helm, Flux and other users of kstatus read
+// (docs/guides/kubernetes/gitops.md). Pure.
 
 import { type Condition, conditionMessage, isProgressCondition } from '../../api/cluster/conditions.ts'
 import { transitionTime } from './conditions.ts'

@@ -1,5 +1,6 @@
 // The state of a work queue, without timers and workers. Pure, except for its own tables. A key is in the queue at most
-// once and never processed by two workers; a key that is added while it is being processed is processed again afterwards.
+// once and never processed by two workers; a key that is added while it is being processed is processed
+// again afterwards.
 
 import { type Backoff, retryDelayMs } from '../../foundation/async/backoff.ts'
 import type { Rng } from '../../foundation/math/random.ts'

@@ -107,7 +107,8 @@ export class Transport {
             chunks: bodyChunks(response),
           })
         } catch (error) {
-          // The server closed the kept connection before it read the request, so a retry is safe (Node's documentation).
+          // The server closed the kept connection before it read the request, so a retry is safe
+          // (Node's documentation).
           const stale = request.reusedSocket && (error as NodeJS.ErrnoException).code === 'ECONNRESET'
           if (!(stale && attempt === 1 && !response)) throw error
         }
@@ -166,8 +167,8 @@ export class Transport {
 }
 
 /**
- * Resolves with the answer's head; the body's stream reports later errors. The request is sent only when its connection is
- * open, so that no time passes between the check and the first byte.
+ * Resolves with the answer's head; the body's stream reports later errors. The request is sent only when its connection
+ * is open, so that no time passes between the check and the first byte.
  */
 async function answerOf(
   request: ClientRequest,

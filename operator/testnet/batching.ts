@@ -1,5 +1,6 @@
-// A plan takes time in proportion to the nodes of its testnet, and every pod that starts changes several times. Changes of a
-// large testnet are therefore collected and planned together; otherwise the work would grow with the square of its size.
+// A plan takes time in proportion to the nodes of its testnet, and every pod that starts changes several times. Changes
+// of a large testnet are therefore collected and planned together; otherwise the work would grow with the square of
+// its size.
 
 /** A testnet with fewer nodes is planned immediately. */
 const MIN_NODES = 100

@@ -1,5 +1,5 @@
-// The Testnet controller: observe, plan, apply, report. It is level-based: a key is only a name, and each reconciliation
-// plans from the present state.
+// The Testnet controller: observe, plan, apply, report. It is level-based: a key is only a name, and each
+// reconciliation plans from the present state.
 
 import { selectsPods } from '../../api/cluster/pod-members.ts'
 import { SUPERVISOR_PORT } from '../../api/cluster/pod-supervisor.ts'

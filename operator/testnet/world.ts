@@ -40,7 +40,10 @@ export interface ExperimentHold {
   readonly experiment: string
   /** The testnet for which the run was planned. Its spec is JSON, and undefined when it was too long to be stored. */
   readonly testnet: { readonly uid: string; readonly spec?: string | undefined }
-  /** The latest end of the run, milliseconds since the epoch. Changes wait no longer, whatever the experiment's status is. */
+  /**
+   * The latest end of the run, milliseconds since the epoch. Changes wait no longer, whatever the experiment's
+   * status is.
+   */
   readonly until: number
 }
 

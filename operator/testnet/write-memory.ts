@@ -1,5 +1,5 @@
-// Remembers the recent writes of this process. Informer stores lag behind the server, and a reconciliation that does not
-// see its own writes would repeat them.
+// Remembers the recent writes of this process. Informer stores lag behind the server, and a reconciliation that does
+// not see its own writes would repeat them.
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { isOlderVersion } from '../runtime/informers/resource-version.ts'
 import { type ApiResource, type KubeObject, keyOf } from '../runtime/resource.ts'

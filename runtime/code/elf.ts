@@ -1,4 +1,5 @@
-// Reads the parts of an executable file that name its code. Source: the System V ABI, chapter 4, for 64 bits in little-endian order.
+// Reads the parts of an executable file that name its code. Source: the System V ABI, chapter 4, for 64 bits in
+// little-endian order.
 import type { FileHandle } from 'node:fs/promises'
 import { OpaqueProgram } from './code.ts'
 

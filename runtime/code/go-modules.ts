@@ -1,4 +1,5 @@
-// Decides which packages of a Go program are the client's own. Source of the format: Go's debug/buildinfo and runtime/debug. Pure.
+// Decides which packages of a Go program are the client's own. Source of the format: Go's debug/buildinfo and
+// runtime/debug. Pure.
 import { required } from '../../foundation/required.ts'
 import { VarintReader } from './go-table.ts'
 

@@ -17,7 +17,9 @@ export interface GoFunction extends CodeFunction {
   readonly at: number
 }
 
-/** Instructions that follow each other and come from one line. In inlined code that is the line of the inlined function. */
+/**
+ * Instructions that follow each other and come from one line. In inlined code that is the line of the inlined function.
+ */
 interface LineRange {
   readonly address: number
   readonly file: string
@@ -41,7 +43,8 @@ export class GoTable {
   }
 
   /**
-   * Finds the table through the runtime's record of the module. Only that says where the code begins, which a C linker may have moved.
+   * Finds the table through the runtime's record of the module. Only that says where the code begins, which a C linker
+   * may have moved.
    * @throws OpaqueProgram
    */
   static async read(elf: ElfFile): Promise<GoTable> {
@@ -56,7 +59,8 @@ export class GoTable {
       const bytes = (await elf.bytesOf(home)).subarray(address - home.address)
       if (!MAGIC_NUMBERS.includes(bytes.readUInt32LE(0)) || wordIn(bytes, HEADER.names) !== namesAt) continue
       const table = new GoTable(bytes, text)
-      // A breakpoint in the middle of an instruction would change the client, so a layout that is not certain is refused.
+      // A breakpoint in the middle of an instruction would change the client, so a layout that is not certain
+      // is refused.
       if (table.functions[0]?.address === wordIn(data, at + MODULE.firstFunction)) return table
     }
     throw new OpaqueProgram('has no table of Go functions that Trellis can read; build it with Go 1.18 or later')

@@ -67,7 +67,10 @@ async function ownLines(table: GoTable, modules: GoModules, packages: readonly s
   return lines
 }
 
-/** Returns the folder from which a package was built. A function may begin with inlined code of another one, so the majority decides. */
+/**
+ * Returns the folder from which a package was built. A function may begin with inlined code of another one, so the
+ * majority decides.
+ */
 function folderOf(table: GoTable, modules: GoModules, name: string, functions: readonly GoFunction[]) {
   const inModule = name === modules.command ? '' : name.slice(moduleOf(modules, name)?.length ?? 0)
   const folders = functions

@@ -1,4 +1,5 @@
-// The names by which users find a function: any end of its name, without the types and parameters that its language adds. Pure.
+// The names by which users find a function: any end of its name, without the types and parameters that its language
+// adds. Pure.
 
 import { distance } from 'fastest-levenshtein'
 import { required } from '../../foundation/required.ts'
@@ -16,8 +17,9 @@ function withoutTypes(name: string): string {
 }
 
 /**
- * Returns the name that all copies and overloads of a function share: `store.DB.Commit` for Go's `store.(*DB).Commit`, and
- * `store::Db::commit` for Rust's `<store::Db<T> as Store>::commit` and for `store::Db<int>::commit(bool) const` of C++.
+ * Returns the name that all copies and overloads of a function share: `store.DB.Commit` for Go's `store.(*DB).Commit`,
+ * and `store::Db::commit` for Rust's `<store::Db<T> as Store>::commit` and for `store::Db<int>::commit(bool) const`
+ * of C++.
  */
 export function plainName(name: string): string {
   const asInGo = name
@@ -60,7 +62,10 @@ const quoted = (names: readonly string[]): string =>
     SUGGESTIONS,
   )
 
-/** Says why `functionAddresses` finds nothing, and suggests other names. The text continues a sentence that begins with the program. */
+/**
+ * Says why `functionAddresses` finds nothing, and suggests other names. The text continues a sentence that begins with
+ * the program.
+ */
 export function whyNoFunction(code: Pick<ProgramCode, 'unit' | 'functions' | 'inlined'>, name: string): string {
   const several = [...candidatesFor(code.functions, name).keys()]
   if (several.length > 1) return `has several functions \`${name}\`; write more of the name: ${quoted(several)}`

@@ -36,7 +36,10 @@ export interface PointTable {
 
 const folderIn = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'code')
 
-/** Returns a point for the start of each function, and for each instruction that stands for a line of the client's own code. */
+/**
+ * Returns a point for the start of each function, and for each instruction that stands for a line of the client's
+ * own code.
+ */
 export function pointTableOf(code: ProgramCode, program: Pick<ProgramCoverage, 'id' | 'name'>): PointTable {
   const all = Float64Array.from([...code.functions, ...code.lines], ({ address }) => address).sort()
   const addresses = all.filter((address, index) => address !== all[index - 1])
@@ -71,7 +74,9 @@ export function pointTableOf(code: ProgramCode, program: Pick<ProgramCoverage, '
   return { bytes, addresses, legend: files.length > 0 ? JSON.stringify(legend) : undefined }
 }
 
-/** Writes the files of a program unless an earlier process of the node has left them, and returns the path of the table. */
+/**
+ * Writes the files of a program unless an earlier process of the node has left them, and returns the path of the table.
+ */
 export async function storePoints(dataDir: string, id: string, { bytes, legend }: PointTable): Promise<string> {
   const path = join(folderIn(dataDir), id)
   if (existsSync(path)) return path

@@ -4,7 +4,9 @@ import { OpaqueProgram, type ProgramCode } from './code.ts'
 import { ElfFile } from './elf.ts'
 import { readGoCode } from './go.ts'
 
-/** A program with one of these symbols runs code in another language. Its own functions say nothing about the client. */
+/**
+ * A program with one of these symbols runs code in another language. Its own functions say nothing about the client.
+ */
 const INTERPRETERS: ReadonlyMap<string, string> = new Map([
   ['napi_create_function', 'JavaScript'],
   ['JLI_Launch', 'Java'],
@@ -13,8 +15,8 @@ const INTERPRETERS: ReadonlyMap<string, string> = new Map([
 ])
 
 /**
- * Returns the functions of a program. With `packages` it also returns the lines of its own code and of these further packages.
- * `name` is that of its file.
+ * Returns the functions of a program. With `packages` it also returns the lines of its own code and of these further
+ * packages. `name` is that of its file.
  * @throws OpaqueProgram with the reason and the fix
  */
 export async function readProgramCode(

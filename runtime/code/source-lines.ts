@@ -1,4 +1,5 @@
-// Finds where functions are written, with `addr2line` of GNU Binutils. A machine or an image without it gives no answer.
+// Finds where functions are written, with `addr2line` of GNU Binutils. A machine or an image without it gives
+// no answer.
 
 import { execFile } from 'node:child_process'
 import { required } from '../../foundation/required.ts'

@@ -57,7 +57,10 @@ export class CodeWatch {
   readonly #tracer: NativeTracer
   readonly #options: CodeWatchOptions
   readonly #programs: WatchedProgram[] = []
-  /** By the identity of each file that a process has run: the number of its program, or why Trellis cannot see inside it. */
+  /**
+   * By the identity of each file that a process has run: the number of its program, or why Trellis cannot see
+   * inside it.
+   */
   readonly #seen = new Map<string, number | string>()
   /** The names of the functions at which failpoints wait, by their slots in the tracer. */
   readonly #awaited = new Map<number, string>()
@@ -102,7 +105,10 @@ export class CodeWatch {
     this.#awaited.delete(slot)
   }
 
-  /** Returns why no failpoint can wait at the function, with the fix; undefined if one can. @throws Error with the tracer's reason */
+  /**
+   * Returns why no failpoint can wait at the function, with the fix; undefined if one can.
+   * @throws Error with the tracer's reason
+   */
   async whyNoFunction(name: string): Promise<string | undefined> {
     await this.#start()
     await this.#turn
@@ -112,7 +118,10 @@ export class CodeWatch {
     return client ? `${client.name} ${whyNoFunction(client, name)}` : this.#whyNoProgram()
   }
 
-  /** Returns what has run since the node's first start, with times from `since`; undefined when the node has no coverage. */
+  /**
+   * Returns what has run since the node's first start, with times from `since`; undefined when the node has
+   * no coverage.
+   */
   async coverage(since: number): Promise<Coverage | undefined> {
     if (!this.#options.coverage) return undefined
     const programs = (await readStoredCoverage(this.#options.dataDir, since)).slice(0, MAX_COVERED_PROGRAMS)
@@ -142,7 +151,9 @@ export class CodeWatch {
     return this.#started
   }
 
-  /** Returns the number of the program that this process runs, and the inode of its file; nothing if that has no table. */
+  /**
+   * Returns the number of the program that this process runs, and the inode of its file; nothing if that has no table.
+   */
   async #admit(pid: string): Promise<(number | string)[]> {
     const file = await open(`/proc/${pid}/exe`)
     try {
@@ -157,7 +168,10 @@ export class CodeWatch {
     }
   }
 
-  /** Gives the tracer the table of a program unless it has that. Returns its number, or why Trellis cannot see inside it. */
+  /**
+   * Gives the tracer the table of a program unless it has that. Returns its number, or why Trellis cannot see
+   * inside it.
+   */
   async #add(file: FileHandle, identity: string): Promise<number | string> {
     const name = basename(await readlink(`/proc/self/fd/${file.fd}`)).replace(/ \(deleted\)$/, '')
     const id = await this.#idOf(file, identity)

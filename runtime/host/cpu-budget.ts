@@ -16,7 +16,9 @@ export function nextBudgetMs(budgetMs: number, milliCores: number, elapsedMs: nu
   return Math.max(-cores * MAX_STOP_MS, Math.min(most, budgetMs + cores * elapsedMs - usedMs))
 }
 
-/** Returns the time until the next poll: until the debt is paid, or until all cores of the host could use up the budget. */
+/**
+ * Returns the time until the next poll: until the debt is paid, or until all cores of the host could use up the budget.
+ */
 export function nextPollMs(budgetMs: number, milliCores: number, machineCores: number): number {
   const ms = budgetMs < 0 ? (-budgetMs * 1_000) / milliCores : budgetMs / machineCores
   return Math.min(PERIOD_MS, Math.max(CPU_TICK_MS, Math.ceil(ms)))

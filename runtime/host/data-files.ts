@@ -32,15 +32,17 @@ const withoutLinks = (path: string): string =>
 export const dataRoots = ({ dataPaths = [], sharedPaths = [] }: DataPaths): string[] =>
   [...new Set([...dataPaths, ...sharedPaths].map(withoutLinks))].sort().reverse()
 
-/** Lists each file and folder at those paths once, a folder before its content. It leaves out what other nodes share. */
+/**
+ * Lists each file and folder at those paths once, a folder before its content. It leaves out what other nodes share.
+ */
 export function* ownDataFiles({ dataPaths, sharedPaths }: DataPaths): Generator<[path: string, BigIntStats]> {
   const all = dataRoots({ dataPaths, sharedPaths })
   for (const root of dataRoots({ dataPaths }).reverse()) yield* filesAt('/', root, all)
 }
 
 /**
- * Lists the path and all below it that the node may see, relative to `base` unless the path is absolute. Symbolic links are not
- * followed: they may lead out of the testnet's folder.
+ * Lists the path and all below it that the node may see, relative to `base` unless the path is absolute. Symbolic links
+ * are not followed: they may lead out of the testnet's folder.
  */
 export function* filesAt(base: string, path = '.', skipped = [WIPE_FILE]): Generator<[path: string, BigIntStats]> {
   const file = resolve(base, path)
@@ -65,7 +67,10 @@ export function allowsAccess(path: string, mode: number): boolean {
   }
 }
 
-/** Copies a file, a link, or a folder without its content. Root keeps the owner, because the client may run as another user. */
+/**
+ * Copies a file, a link, or a folder without its content. Root keeps the owner, because the client may run as
+ * another user.
+ */
 export function copyEntry(from: string, to: string): void {
   const stats = lstatSync(from)
   mkdirSync(stats.isDirectory() ? to : dirname(to), { recursive: true })

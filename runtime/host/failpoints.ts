@@ -55,7 +55,10 @@ export class Failpoints {
     })
   }
 
-  /** Arms exactly the failpoints among these faults. The removal of one ends its hold. @throws Error with the tracer's reason */
+  /**
+   * Arms exactly the failpoints among these faults. The removal of one ends its hold.
+   * @throws Error with the tracer's reason
+   */
   async apply(faults: readonly HostFault[]): Promise<void> {
     for (const [slot, armed] of this.#armed) {
       const { fault } = armed

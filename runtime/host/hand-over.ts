@@ -1,5 +1,5 @@
-// Passes the faults of disks and clocks from a process that exits to the next one. A client that exits because its disk is full would
-// otherwise start again on a healthy disk, and the count of failed calls would be lost.
+// Passes the faults of disks and clocks from a process that exits to the next one. A client that exits because its disk
+// is full would otherwise start again on a healthy disk, and the count of failed calls would be lost.
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'

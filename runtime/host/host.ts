@@ -16,8 +16,9 @@ export interface FaultHost {
   readonly time: ChainTime
   unsupported(): Promise<UnsupportedFaults>
   /**
-   * Puts exactly these faults in force. It is called after each change, one call at a time, and never with a fault that is
-   * unsupported. A fault that can keep this process from running must also end by itself, at its `endsAt`. Rejects with the reason.
+   * Puts exactly these faults in force. It is called after each change, one call at a time, and never with a fault that
+   * is unsupported. A fault that can keep this process from running must also end by itself, at its `endsAt`. Rejects
+   * with the reason.
    */
   apply(faults: readonly HostFault[]): Promise<void>
   /** Whether the node has run without a watch on its writes. */

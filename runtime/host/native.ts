@@ -56,7 +56,10 @@ export function restartWithTracer(place: 'above' | 'beside'): void {
 
 const ENDED = 'the tracer for this fault has ended; restart the node'
 
-/** Sends a request to a tracer. Resolves with the reason why it failed, or with undefined. `onNotice` gets its later notices. */
+/**
+ * Sends a request to a tracer. Resolves with the reason why it failed, or with undefined. `onNotice` gets its
+ * later notices.
+ */
 export type AskTracer = (line: string, onNotice?: (text: string) => void) => Promise<string | undefined>
 
 /** Returns the function that asks the tracer at the other end of the socket. */
@@ -118,7 +121,9 @@ export class NativeTracer {
     this.#listeners.get(word)?.(text)
   }
 
-  /** Resolves with the reason and the fix if this process has no tracer, or the kernel does not let the tracer trace. */
+  /**
+   * Resolves with the reason and the fix if this process has no tracer, or the kernel does not let the tracer trace.
+   */
   problem(): Promise<string | undefined> {
     this.#problem ??= this.#ask('check')
     return this.#problem

@@ -26,13 +26,19 @@ const PAGE_BYTES = 4_096
 const HEADER_BYTES = 4 * 8
 const UNSAVED = 0
 const SAVED = 1
-/** A mapped file may have a terabyte of holes. Beyond this many pages, what was written is dropped without being counted. */
+/**
+ * A mapped file may have a terabyte of holes. Beyond this many pages, what was written is dropped without
+ * being counted.
+ */
 const COUNTED_PAGES = 16_384
 /** This note exists from a power loss until the watch continues. */
 const SETTLED = 'settled'
 /** The notes that stay true when nothing is unsynced. */
 const LASTING = /^(since|settled|written|outside-\d+)$/
-/** What the kernel offers as files, the logs of the system, the caches that Python, Java and Node.js write by themselves, and locks. */
+/**
+ * What the kernel offers as files, the logs of the system, the caches that Python, Java and Node.js write by
+ * themselves, and locks.
+ */
 export const NOT_CLIENT_DATA =
   /^\/(proc|sys|var\/log)\/|\/(__pycache__|hsperfdata_[^/]*|v\d+\.\d+\.\d+-\w+-\w{8}(-\d+)?)\/|\.(so|pid|lock)$/
 
@@ -62,7 +68,10 @@ export function forgetWatch(dataDir: string): void {
   }
 }
 
-/** Returns what the tracer has noted about its watch; undefined without one. `now` counts for a process whose watch has not begun yet. */
+/**
+ * Returns what the tracer has noted about its watch; undefined without one. `now` counts for a process whose watch has
+ * not begun yet.
+ */
 export function readWatch(dataDir: string, now: number): Omit<LostData, 'bytes' | 'files'> | undefined {
   const folder = watchFolderOf(dataDir)
   if (!existsSync(folder)) return undefined

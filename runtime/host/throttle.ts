@@ -1,4 +1,5 @@
-// Limits the CPU time of a node and of its client, through a child process (throttle-child.ts) that runs while there is a limit.
+// Limits the CPU time of a node and of its client, through a child process (throttle-child.ts) that runs while there is
+// a limit.
 
 import { extname, join } from 'node:path'
 import { createInterface } from 'node:readline'

@@ -1,5 +1,5 @@
-// Decides who may use the administration port: clients with the token or, without a token, programs of this machine but no
-// web page.
+// Decides who may use the administration port: clients with the token or, without a token, programs of this machine but
+// no web page.
 
 import { hash } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
@@ -13,12 +13,14 @@ export const authorizer = (token: string | undefined): ((request: IncomingMessag
 
 export const tokenDigest = (token: string): string => hash('sha256', token)
 
-/** Returns the same check for a server whose settings others can read, and which therefore knows only the `tokenDigest`. */
+/**
+ * Returns the same check for a server whose settings others can read, and which therefore knows only the `tokenDigest`.
+ */
 export const digestAuthorizer = (digest: string) => bearer(given => isSameSecret(tokenDigest(given), digest))
 
 /**
- * Without a token the loopback address is the only guard, and any web page may send requests there: from its own origin,
- * or from a host name that it makes resolve to this address (DNS rebinding), which the Host header shows.
+ * Without a token the loopback address is the only guard, and any web page may send requests there: from its own
+ * origin, or from a host name that it makes resolve to this address (DNS rebinding), which the Host header shows.
  */
 function refuseBrowsers({ headers }: IncomingMessage): void {
   const { origin, host = '' } = headers

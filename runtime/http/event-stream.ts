@@ -1,5 +1,6 @@
 // GET /v1/events: the node's events as server-sent events. The ring of recent events is the buffer of all clients: a
-// client has a position in it and is closed when the ring overtakes it, so a slow client costs a number and a socket buffer.
+// client has a position in it and is closed when the ring overtakes it, so a slow client costs a number and a
+// socket buffer.
 
 import type { Writable } from 'node:stream'
 import type { Request, RequestHandler, Response } from 'express'

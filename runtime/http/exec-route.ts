@@ -1,4 +1,5 @@
-// Runs commands for a runner: in a node, in the pod of a bridge, or in that of steps and checks (api/control/exec-route.ts).
+// Runs commands for a runner: in a node, in the pod of a bridge, or in that of steps and
+// checks (api/control/exec-route.ts).
 import { randomUUID } from 'node:crypto'
 import { json, type Response, Router } from 'express'
 import { z } from 'zod'

@@ -31,7 +31,10 @@ export interface PublicOptions extends Pick<StatusSource, 'whenRunning'> {
   readonly host: string
   readonly port: number
   readonly view: NodeReader
-  /** The handler of sync-requests.ts. It is absent for the clients of other projects, whose chains our light node cannot follow. */
+  /**
+   * The handler of sync-requests.ts. It is absent for the clients of other projects, whose chains our light node
+   * cannot follow.
+   */
   readonly sync?: RequestHandler
   /** Measures what the node uses of its machine. The result is undefined where that cannot be measured. */
   readonly usage?: (query: MetricsQuery) => Promise<NodeUsage | undefined>

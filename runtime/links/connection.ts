@@ -197,7 +197,9 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
     this.#finish()
   }
 
-  /** Hands bytes to the transport. Returns false when it takes no more for now. Bytes for a closed connection are lost. */
+  /**
+   * Hands bytes to the transport. Returns false when it takes no more for now. Bytes for a closed connection are lost.
+   */
   #transmit(bytes: Bytes): boolean {
     if (this.#inner.status !== 'open') return true
     try {

@@ -56,7 +56,9 @@ export class LinkRows {
     return status
   }
 
-  /** Ends every link rule from the administration port; the standing links stay. Returns the link rules' last counters. */
+  /**
+   * Ends every link rule from the administration port; the standing links stay. Returns the link rules' last counters.
+   */
   clear(): FaultStatus[] {
     return this.#table.rowIds.flatMap(id => this.remove(id) ?? [])
   }

@@ -20,8 +20,8 @@ export interface LinkTransport {
   /** Wraps a transport factory, for example `wrap(tcp())`. */
   wrap<Components>(factory: TransportFactory<Components>): TransportFactory<Components>
   /**
-   * Sets the peer id that the handshake has proved. Call it from the connection gater's denyInboundEncryptedConnection and
-   * denyOutboundEncryptedConnection. Needed where nodes share a host.
+   * Sets the peer id that the handshake has proved. Call it from the connection gater's denyInboundEncryptedConnection
+   * and denyOutboundEncryptedConnection. Needed where nodes share a host.
    */
   identify(connection: MultiaddrConnection, peerId: string): void
   /** Resets the connections that linger or wait. Also called when a listener closes. */
@@ -48,8 +48,8 @@ export function linkTransport(links: LinkRows, rng: () => number = Math.random):
     waiting.clear()
   }
 
-  // A connection attempt during a drop hangs, as its SYN would. The upgrader does not see it before the drop is over, so it
-  // takes none of libp2p's slots for pending connections.
+  // A connection attempt during a drop hangs, as its SYN would. The upgrader does not see it before the drop is over,
+  // so it takes none of libp2p's slots for pending connections.
   const established = async (connection: ShapedConnection, signal: AbortSignal | undefined): Promise<void> => {
     if (connection.dropped) {
       admit(waiting, connection, MAX_WAITING)

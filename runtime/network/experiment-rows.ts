@@ -1,8 +1,8 @@
 // The link rules of all experiments in one network namespace, with their leases. `KernelLinks` plans the kernel's rules
 // and timeouts from them. Pure: times are arguments.
 //
-// Requests contain times of the wall clock. They are converted to the monotonic clock once, because setting the wall clock back
-// would otherwise lengthen every lease.
+// Requests contain times of the wall clock. They are converted to the monotonic clock once, because setting the wall
+// clock back would otherwise lengthen every lease.
 
 import type { LinkRow } from '../../api/control/link.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
@@ -80,7 +80,8 @@ export class ExperimentRows {
   }
 
   /**
-   * Replaces the experiment's link rules. Link rules that are in force already continue; link rules whose end has passed do nothing.
+   * Replaces the experiment's link rules. Link rules that are in force already continue; link rules whose end has
+   * passed do nothing.
    * @throws LeaseRefused; then nothing has changed
    */
   put(claim: RunClaim, { until, rows, startsAt }: LeaseRequest, now: Now): void {
@@ -109,7 +110,10 @@ export class ExperimentRows {
     this.#held.set(experiment, { until: monotonic(until, now), untilWall: until, rows: held })
   }
 
-  /** Extends the lease of the experiment's link rules. @throws LeaseRefused, also when it expired, so that the link rules must be put again */
+  /**
+   * Extends the lease of the experiment's link rules.
+   * @throws LeaseRefused, also when it expired, so that the link rules must be put again
+   */
   renew(claim: RunClaim, until: number, now: Now): void {
     this.#check(claim, until, now)
     const held = this.#held.get(claim.experiment)

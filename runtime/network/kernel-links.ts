@@ -205,7 +205,10 @@ export class KernelLinks {
     return await this.#exclusively(() => this.#report(experiment))
   }
 
-  /** Lets the node's sidecar hold the traffic at these ports, until the end of the last run. @throws Busy, KernelRefused */
+  /**
+   * Lets the node's sidecar hold the traffic at these ports, until the end of the last run.
+   * @throws Busy, KernelRefused
+   */
   async gate(ports: readonly number[], notAfter: number): Promise<void> {
     this.#gateUntil = Math.max(this.#gateUntil, notAfter)
     await this.#exclusively(() => this.#run('nft', ['-f', '-'], gateScript(ports, this.#gateUntil)))

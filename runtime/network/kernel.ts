@@ -61,7 +61,8 @@ async function run(namespace: string | undefined, tool: Tool, args: readonly str
   const child = spawn(program, words, {
     timeout: COMMAND_TIMEOUT_MS,
     killSignal: 'SIGKILL',
-    // Linux shares CPU time between sessions. On a saturated machine, the tools for all nodes must not get the share of one node.
+    // Linux shares CPU time between sessions. On a saturated machine, the tools for all nodes must not get the share of
+    // one node.
     detached: true,
     env: { PATH: toolPath(), LC_ALL: 'C' },
   })

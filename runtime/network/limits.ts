@@ -25,7 +25,7 @@ export const MAX_OUTPUT_BYTES = 32 * 1024 * 1024
 /** Time limit for commands of the kernel's tools. */
 export const COMMAND_TIMEOUT_MS = 10_000
 /**
- * A timeout that rounds to zero ticks of the kernel's clock (10 ms at 100 Hz) makes a member that never expires: members with
- * less time left than this are not added.
+ * A timeout that rounds to zero ticks of the kernel's clock (10 ms at 100 Hz) makes a member that never expires:
+ * members with less time left than this are not added.
  */
 export const MIN_TIMEOUT_MS = 20

@@ -3,8 +3,8 @@
 export type Numbers = ReadonlyMap<string, number>
 
 /**
- * Numbers the keys: known keys keep their number, new ones get the lowest free numbers from 1 on. A number that was in use
- * before is not reused at once, because its object is still being removed.
+ * Numbers the keys: known keys keep their number, new ones get the lowest free numbers from 1 on. A number that was in
+ * use before is not reused at once, because its object is still being removed.
  */
 export function assignNumbers(keys: readonly string[], before: Numbers): Map<string, number> {
   const after = new Map<string, number>()

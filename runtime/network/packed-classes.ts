@@ -20,7 +20,10 @@ const requestSchema = z.looseObject({ rows: z.tuple([z.looseObject({ classes: re
 export class PackedClasses {
   readonly #packed = new RecentMap<string, string>(MAX_KEPT)
 
-  /** Returns the body of a request with its list of classes, still unchecked. @throws LeaseRefused for an unknown digest */
+  /**
+   * Returns the body of a request with its list of classes, still unchecked.
+   * @throws LeaseRefused for an unknown digest
+   */
   expand(body: unknown): unknown {
     const { data } = requestSchema.safeParse(body)
     if (!data) return body

@@ -55,7 +55,10 @@ const tcTrials: Partial<Record<PrimitiveName, string>> = {
   'netem-jitter': `qdisc replace ${IN_CLASS} netem delay 1ms 1ms 25% distribution normal\n`,
 }
 
-/** Tries every primitive; takes some tens of milliseconds. Never throws: a primitive that cannot be tried counts as missing. */
+/**
+ * Tries every primitive; takes some tens of milliseconds. Never throws: a primitive that cannot be tried counts
+ * as missing.
+ */
 export async function tryPrimitives(run: RunTool = toolsIn()): Promise<Primitive[]> {
   const results = new Map<PrimitiveName, Primitive>()
   const attempt = async (name: PrimitiveName, trial: () => Promise<unknown>): Promise<void> => {

@@ -131,7 +131,10 @@ export interface PartReport {
    */
   readonly met: Count
   readonly lost: Count
-  /** The same for each peer with traffic; only in the final report of a link rule, because it is long for a thousand peers. */
+  /**
+   * The same for each peer with traffic; only in the final report of a link rule, because it is long for a
+   * thousand peers.
+   */
   readonly links?: readonly (LinkCount & { readonly peer: string })[]
   /** Packets that were delayed or limited, and how many of them exceeded the queue. */
   readonly shaped: Count & { readonly overflowed: number }

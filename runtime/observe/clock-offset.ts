@@ -1,4 +1,5 @@
-// Estimates how far this node's clock is off from the only other clocks it sees: the timestamps of the producers' blocks.
+// Estimates how far this node's clock is off from the only other clocks it sees: the timestamps of the
+// producers' blocks.
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { median } from '../../foundation/math/statistics.ts'
 

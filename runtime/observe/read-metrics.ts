@@ -14,7 +14,10 @@ const INFINITE_VALUE = 1e300
 export const scrapeClient = async (url: string | undefined): Promise<string> =>
   (url && (await requestText(url, scrapeLimits).catch(() => undefined))?.text) ?? ''
 
-/** Returns the sum of the series that match each selector. One that matches none is left out, and so is a series with `NaN`. */
+/**
+ * Returns the sum of the series that match each selector. One that matches none is left out, and so is a series
+ * with `NaN`.
+ */
 export function selectMetrics(text: string, { selectors, withGauges }: MetricsQuery): Record<string, number> {
   const gauges = withGauges
     ? text.matchAll(/^# TYPE ([\w:]+) gauge/gm).map(([, name]) => required(name, 'the name of a gauge'))

@@ -17,8 +17,9 @@ const MAX_FILES = 20_000
 const FILES_AT_ONCE = 200
 
 /**
- * Returns a function that measures the usage of the processes with their descendants, and the size of their data. Its result is
- * undefined without a process or /proc. `scrape` returns their metrics, and is called only when some are asked for.
+ * Returns a function that measures the usage of the processes with their descendants, and the size of their data. Its
+ * result is undefined without a process or /proc. `scrape` returns their metrics, and is called only when some are
+ * asked for.
  */
 export function createUsageMeter(
   pidsOf: () => readonly number[],

@@ -21,7 +21,10 @@ export const supervisorEnvironment = (terms: NodeSupervisorTerms) => ({ [SUPERVI
 /** The node supervisor mostly sleeps, so the compilers and a large young generation would only cost memory. */
 const FLAGS = ['--max-semi-space-size=1', '--no-opt', '--no-maglev', '--no-sparkplug', '--v8-pool-size=1']
 
-/** Replaces this process by a node supervisor that starts the same program again, if the variable is set. It then does not return. */
+/**
+ * Replaces this process by a node supervisor that starts the same program again, if the variable is set. It then does
+ * not return.
+ */
 export function becomeSupervisor(): void {
   if (process.env[SUPERVISOR_VARIABLE] === undefined) return
   const script = join(import.meta.dirname, `pod-main${extname(import.meta.filename)}`)

@@ -28,7 +28,10 @@ export function withOtherBuild([program = '', ...args]: readonly string[], build
   return [build.command ?? program, ...(build.args ?? args)]
 }
 
-/** Writes a configuration that gives the execution client of a built-in node this command. Returns the node's flags for it. */
+/**
+ * Writes a configuration that gives the execution client of a built-in node this command. Returns the node's flags
+ * for it.
+ */
 export function writeClientCommand(folder: string, command: readonly string[]): string[] {
   const file = join(folder, 'other-build.json')
   mkdirSync(folder, { recursive: true, mode: 0o700 })

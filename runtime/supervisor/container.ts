@@ -54,8 +54,8 @@ const writeTerminationLog = (text: string): void =>
 export const terminationLog = new Log({ write: writeTerminationLog })
 
 /**
- * Ends the container as soon as the kernel has killed any of its processes for memory, as Kubernetes does with cgroup v2.
- * So the end of the container is the only way in which such a kill is reported. `check` looks immediately.
+ * Ends the container as soon as the kernel has killed any of its processes for memory, as Kubernetes does with cgroup
+ * v2. So the end of the container is the only way in which such a kill is reported. `check` looks immediately.
  */
 export function watchMemory() {
   const killsBefore = oomKills()
@@ -73,7 +73,10 @@ export function watchMemory() {
   return { check, stop: () => clearInterval(timer) }
 }
 
-/** Deletes what was written to a mount after this time. It spares the mounts below, and what the user of this process may not delete. */
+/**
+ * Deletes what was written to a mount after this time. It spares the mounts below, and what the user of this process
+ * may not delete.
+ */
 export function emptyMount(folder: string, since: number): void {
   for (const name of attempt(() => readdirSync(folder)) ?? [])
     attempt(() => {

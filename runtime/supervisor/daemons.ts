@@ -1,5 +1,5 @@
-// Ends the processes of a client that left the process group of its node, as daemons and the children of `timeout` do. They inherit
-// a variable that names the folder of the node. Linux only.
+// Ends the processes of a client that left the process group of its node, as daemons and the children of `timeout` do.
+// They inherit a variable that names the folder of the node. Linux only.
 import { readdirSync, readFileSync } from 'node:fs'
 import { sep } from 'node:path'
 import { sendSignal } from '../../foundation/process/signals.ts'

@@ -4,7 +4,10 @@ import { existsSync, readFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import { readAnonymousBytes } from '../../foundation/process/process-usage.ts'
 
-/** Returns the memory of a node's processes that counts for its limit. Without /proc that is all resident memory of its process group. */
+/**
+ * Returns the memory of a node's processes that counts for its limit. Without /proc that is all resident memory of its
+ * process group.
+ */
 export async function limitedMemoryBytes(pid: number, platform: NodeJS.Platform = process.platform): Promise<number> {
   if (platform === 'linux') return readAnonymousBytes(pid)
   const { stdout } = await promisify(execFile)('ps', ['-axo', 'pgid=,rss='])
@@ -60,7 +63,10 @@ export function readMemory() {
 }
 type Memory = ReturnType<typeof readMemory>
 
-/** Tells whether the machine would run out before the cgroup reaches its limit. A kill in the cgroup does not change that. */
+/**
+ * Tells whether the machine would run out before the cgroup reaches its limit. A kill in the cgroup does not
+ * change that.
+ */
 export const isLimitOutOfReach = ({ limit, used, available }: Memory): boolean => used + available < NEAR_LIMIT * limit
 
 /** Tells whether a kill came below the limit. A peak at the limit proves nothing, because it counts cached files. */

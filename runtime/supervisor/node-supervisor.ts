@@ -181,8 +181,8 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
   }
 
   /**
-   * Resolves when the action is done, without waiting until the node is ready. Killing a killed node or pausing a paused
-   * one only changes the end. @throws the system's error for a file
+   * Resolves when the action is done, without waiting until the node is ready. Killing a killed node or pausing a
+   * paused one only changes the end. @throws the system's error for a file
    */
   async act(action: NodeAction, options: ActionOptions = {}): Promise<ProcessAct> {
     const { dataDir } = this.#site

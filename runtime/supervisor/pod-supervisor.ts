@@ -55,7 +55,10 @@ import { explainTrouble } from './trouble.ts'
  * because the end of a fault starts the node again.
  */
 const FAILED_MS = { noticed: 3_000, afterRequest: 30_000, checkedEvery: 500 }
-/** Compose may start the peers of a service much later, after the health checks and one-off services that they depend on. */
+/**
+ * Compose may start the peers of a service much later, after the health checks and one-off services that they
+ * depend on.
+ */
 const PEERS_START_WITHIN_MS = 120_000
 /** Kubernetes may bring a changed file to a pod only after its start. */
 const JUMPS_EVERY_MS = 2_000
@@ -79,7 +82,9 @@ const settingsSchema = z.object({
 const termsSchema = z.object({ until: z.number(), wipe: z.boolean().optional(), loss: fileLossSchema.optional() })
 
 export interface PodCalls {
-  /** Resolves when the action is done. A kill and other arguments also last in the next container, but a halt does not. */
+  /**
+   * Resolves when the action is done. A kill and other arguments also last in the next container, but a halt does not.
+   */
   act(action: NodeAction, options?: PodActionOptions): Promise<ProcessAct>
   /** Returns the state, with the ends of processes after this time. */
   read(since: number): SupervisorReport

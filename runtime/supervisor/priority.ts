@@ -12,8 +12,8 @@ const MAX_NICE = 19
 const RETRY_MS = 100
 
 /**
- * Returns the nice value for each node of a testnet of this size. Twice as many nodes get a quarter of the share each, so that the share
- * of the observer grows with its work.
+ * Returns the nice value for each node of a testnet of this size. Twice as many nodes get a quarter of the share each,
+ * so that the share of the observer grows with its work.
  */
 export function niceValue(nodes: number, cores: number): number {
   const crowding = Math.max(1, nodes / (NODES_PER_CORE * cores))
@@ -21,8 +21,9 @@ export function niceValue(nodes: number, cores: number): number {
 }
 
 /**
- * Gives the nice value to the session of a process too, because Linux may share CPU time between sessions first. Resolves when that is
- * done, when the system has no such rule, or when `isRunning` says that the process has ended. Never rejects.
+ * Gives the nice value to the session of a process too, because Linux may share CPU time between sessions first.
+ * Resolves when that is done, when the system has no such rule, or when `isRunning` says that the process has ended.
+ * Never rejects.
  */
 export async function niceSession(pid: number, nice: number, isRunning: () => boolean): Promise<void> {
   while (nice > 0 && isRunning()) {

@@ -12,7 +12,10 @@ export const STOP_GRACE_MS = 5_000
 /** Exit code of a node that cannot run as configured, so that a restart is useless. */
 export const EXIT_UNUSABLE = 3
 
-/** The reason of a node that is given up before its testnet is ready. The first crash may be chance, such as a port that was still taken. */
+/**
+ * The reason of a node that is given up before its testnet is ready. The first crash may be chance, such as a port that
+ * was still taken.
+ */
 export const CRASHED_AT_START = 'crashed twice at its start'
 
 export type RestartDecision =

@@ -29,8 +29,8 @@ export interface RawConnection {
   readonly host: string
   readonly direction: 'inbound' | 'outbound'
   /**
-   * Call it once a handshake has proved the peer id: link rules that name the peer then apply, and the connection is not
-   * pending any more.
+   * Call it once a handshake has proved the peer id: link rules that name the peer then apply, and the connection is
+   * not pending any more.
    */
   identify(peer: string): void
 }
@@ -68,7 +68,8 @@ export class Wire {
   }
 
   /**
-   * Accepts connections from now on; resolves to the port. Closes those of a host with too many new or unidentified ones.
+   * Accepts connections from now on; resolves to the port. Closes those of a host with too many new or
+   * unidentified ones.
    */
   async listen(onConnection: (connection: RawConnection) => void): Promise<number> {
     const { host, p2p } = this.#options.listen

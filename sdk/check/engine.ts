@@ -1,4 +1,5 @@
-// Checks whether a container engine answers, and can get the tools of Trellis. Only testnets of images, Compose files and containers need one.
+// Checks whether a container engine answers, and can get the tools of Trellis. Only testnets of images, Compose files
+// and containers need one.
 import { connectEngine } from '../../local/containers/engine.ts'
 import { toolkitSource } from '../../local/containers/toolkit.ts'
 import type { LocalError } from '../../local/errors.ts'

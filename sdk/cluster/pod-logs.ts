@@ -131,7 +131,10 @@ export async function saveLog(cluster: Cluster, going: Omit<FormerLog, 'stamped'
   cluster.close()
 }
 
-/** Returns the lines that the pods still have, up to the end of the experiment. @throws UsageError, ApiError, ConnectionError */
+/**
+ * Returns the lines that the pods still have, up to the end of the experiment.
+ * @throws UsageError, ApiError, ConnectionError
+ */
 export async function podLogsOfRun(
   cluster: Cluster,
   finished: StoredExperiment,

@@ -14,8 +14,8 @@ const PORT_BYTES = 2
 export const FORWARD_HOST = '127.0.0.1'
 
 /**
- * Listens on loopback until the signal aborts, and returns the port. Each connection goes to the pod that has the name at that
- * time, so the port still works after the pod was replaced. A connection that the API server refuses is reset.
+ * Listens on loopback until the signal aborts, and returns the port. Each connection goes to the pod that has the name
+ * at that time, so the port still works after the pod was replaced. A connection that the API server refuses is reset.
  */
 export async function forwardPort(cluster: Cluster, pod: string, port: number, signal: AbortSignal): Promise<number> {
   const path = `${objectPath(resources.pods, { namespace: cluster.namespace, name: pod }, 'portforward')}?ports=${port}`

@@ -1,4 +1,5 @@
-// Reads the operator's API (api/cluster/read-api.ts) through the API server's service proxy, with the caller's permissions.
+// Reads the operator's API (api/cluster/read-api.ts) through the API server's service proxy, with the
+// caller's permissions.
 
 import { StringDecoder } from 'node:string_decoder'
 import { createParser } from 'eventsource-parser'
@@ -60,8 +61,8 @@ export class ReadApiClient {
   }
 
   /**
-   * Passes the stream of a testnet, with the events of these nodes, to `onEvent` until the operator ends it. Calls `onBytes`
-   * whenever data arrives, heartbeats included. @throws OperatorSilent
+   * Passes the stream of a testnet, with the events of these nodes, to `onEvent` until the operator ends it. Calls
+   * `onBytes` whenever data arrives, heartbeats included. @throws OperatorSilent
    */
   async follow(
     of: ObjectName,

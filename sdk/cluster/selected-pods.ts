@@ -13,7 +13,8 @@ import type { Cluster } from './connect.ts'
 import { listAll } from './testnet-objects.ts'
 
 /**
- * Returns the testnet with the pods that it selects now as its nodes. With `mayGrow`, a group may have fewer than its `count`.
+ * Returns the testnet with the pods that it selects now as its nodes. With `mayGrow`, a group may have fewer than
+ * its `count`.
  * @throws UsageError, ApiError, ConnectionError
  */
 export async function withSelectedPods(

@@ -23,7 +23,10 @@ const answers = {
   'blocks.json': '/v1/blocks',
 }
 
-/** Fills the folder, and returns one line for each thing that is missing. @throws the system's error, or the signal's reason */
+/**
+ * Fills the folder, and returns one line for each thing that is missing.
+ * @throws the system's error, or the signal's reason
+ */
 export async function writeDump(driver: Driver, source: DumpSource, folder: string, signal: AbortSignal) {
   const { name, testnet } = source
   const missing: string[] = []

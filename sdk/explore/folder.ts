@@ -136,7 +136,10 @@ export class SearchFolder {
     if (dataFile) this.#dataFiles.add(dataFile)
   }
 
-  /** Writes the folder of a run that failed. Its logs follow in the background, so that the search does not wait for them. */
+  /**
+   * Writes the folder of a run that failed. Its logs follow in the background, so that the search does not wait
+   * for them.
+   */
   saveRun(name: string, failedRun: TrialRun): void {
     this.#releaseData(name)
     const dataFile = failedRun.dataFile && keepFailureData(failedRun.dataFile) ? failedRun.dataFile : undefined

@@ -114,7 +114,10 @@ function clusterLoader({ name, providerId, labels, runtime }: ClusterMachine): L
   return undefined
 }
 
-/** Returns the loader for a node that is this machine. Some distributions bring their own containerd, which a plain `ctr` does not reach. */
+/**
+ * Returns the loader for a node that is this machine. Some distributions bring their own containerd, which a plain
+ * `ctr` does not reach.
+ */
 function runtimeLoader({ name, version, labels, runtime }: ClusterMachine): Loader | undefined {
   if (runtime.startsWith('docker://'))
     return { to: `Docker of ${name}`, command: ['docker', 'load', '-i'], needsRoot: true }

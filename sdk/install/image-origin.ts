@@ -68,7 +68,10 @@ export function imageOrigin({ version, architectures, folder }: ImageRequirement
   return { build: undefined, images: found, architecture }
 }
 
-/** Returns `HOST/PATH` of the images that were published with this package. A package that was built from a clone has none. */
+/**
+ * Returns `HOST/PATH` of the images that were published with this package. A package that was built from a clone
+ * has none.
+ */
 export function publishedRegistry(): string | undefined {
   const { image } = parse(readFileSync(join(packageFolder(), 'charts/trellis/values.yaml'), 'utf8'))
   return /^(.+)\/trellis-operator$/.exec(image.repository)?.[1]

@@ -20,7 +20,8 @@ export type ErrorCode =
   | 'internal'
 
 /**
- * Says what went wrong, where, and how to fix it. A call that your signal aborts rejects with the signal's reason instead.
+ * Says what went wrong, where, and how to fix it. A call that your signal aborts rejects with the signal's
+ * reason instead.
  *
  * @example
  * const error = await start('missing.yaml').catch(error => error)

@@ -1,5 +1,5 @@
-// The process that does the library's work, on the Node that Trellis needs (ADR 2). It stops its testnet when this process
-// ends, however it does. The code in this folder must run on Node 20.
+// The process that does the library's work, on the Node that Trellis needs (ADR 2). It stops its testnet when this
+// process ends, however it does. The code in this folder must run on Node 20.
 
 import { type ChildProcess, fork } from 'node:child_process'
 import type { Socket } from 'node:net'

@@ -29,7 +29,8 @@ export type * from './types.ts'
 export type { RunRecord, SearchReport }
 
 /**
- * Starts a testnet and resolves when its nodes are ready. It ends with `stop`, or with this process, even after SIGKILL.
+ * Starts a testnet and resolves when its nodes are ready. It ends with `stop`, or with this process, even
+ * after SIGKILL.
  *
  * @throws TrellisError `invalid-input` with the place and the fix, or `not-ready` with the end of a node's log
  * @example
@@ -101,13 +102,13 @@ export async function judge(record: RunRecord | string | URL, options: JudgeOpti
 }
 
 /**
- * Searches for experiments that break the testnet, shrinks them, and writes a folder for each distinct failure (docs/guides/search.md).
+ * Searches for experiments that break the testnet, shrinks them, and writes a folder for each distinct
+ * failure (docs/guides/search.md).
  *
  * @throws TrellisError when the search cannot begin. What it finds is in the report, and is no error.
  * @example
- * const report = await explore('testnet.yaml', { simulated: true, faults: ['kill'], runs: 2, seed: '7', out: 'out/found' })
- * assert.deepEqual(report.finds, [])
- * assert.ok(report.tried.restarts > 0)
+ * const report = await explore('testnet.yaml', { simulated: true, faults: ['kill'], runs: 2, seed: '7', out:
+ * 'out/found' }) assert.deepEqual(report.finds, []) assert.ok(report.tried.restarts > 0)
  * assert.ok(report.unreached.includes('a sync from scratch'))
  */
 export async function explore(
@@ -119,7 +120,8 @@ export async function explore(
 }
 
 /**
- * Makes an experiment that fails as small as possible. The report has one find, or none if the experiment does not fail.
+ * Makes an experiment that fails as small as possible. The report has one find, or none if the experiment does
+ * not fail.
  *
  * @throws TrellisError when the experiment cannot run
  * @example

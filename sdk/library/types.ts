@@ -11,7 +11,9 @@ type WrittenSpec = ExperimentDocument['spec']
 /** A Testnet: the path of its file, or its fields. Relative paths in an object start at the working directory. */
 export type TestnetInput = string | URL | (Omit<TestnetDocument, Head> & Partial<Pick<TestnetDocument, Head>>)
 
-/** A ChaosExperiment: the path of its file, or its fields. It runs on the testnet of the call, whichever one it names. */
+/**
+ * A ChaosExperiment: the path of its file, or its fields. It runs on the testnet of the call, whichever one it names.
+ */
 export type ExperimentInput =
   | string
   | URL
@@ -31,7 +33,10 @@ export interface AbortOptions {
 }
 
 export interface AttachOptions extends AbortOptions {
-  /** Uses a cluster with the Trellis operator instead of this machine. `true` means kubectl's current context and namespace. */
+  /**
+   * Uses a cluster with the Trellis operator instead of this machine. `true` means kubectl's current context
+   * and namespace.
+   */
   readonly cluster?: boolean | { readonly context?: string; readonly namespace?: string; readonly kubeconfig?: string }
 }
 
@@ -91,7 +96,10 @@ export interface ExploreOptions extends SearchOptions {
   readonly faults?: readonly SearchKind[]
   /** Instead of drawing random faults, the search crashes a node at each write, sync and rename of its client. */
   readonly crashPoints?: boolean
-  /** Leaves the testnet as it is, apart from the values that it lists. Otherwise its preset may let the search draw its size, its load and more. */
+  /**
+   * Leaves the testnet as it is, apart from the values that it lists. Otherwise its preset may let the search draw its
+   * size, its load and more.
+   */
   readonly asWritten?: boolean
   /** Limits and checks for every run, or the file of an experiment that has them. Its faults are not used. */
   readonly limits?:
@@ -130,7 +138,10 @@ export interface ScriptOptions
   readonly within?: string
 }
 
-/** Sends transactions and reads until the signal aborts. Trellis calls it before the first fault, and checks what it reports. */
+/**
+ * Sends transactions and reads until the signal aborts. Trellis calls it before the first fault, and checks what
+ * it reports.
+ */
 export type WorkloadFunction = (context: {
   readonly report: (operation: ReportedOperation) => void
   readonly signal: AbortSignal
@@ -182,9 +193,14 @@ export interface NodeHandle {
   readonly name: string
   readonly group: string
   readonly role: string
-  /** URLs that work from this machine, also while a fault cuts the node off from its peers. A client has only those that it serves. */
+  /**
+   * URLs that work from this machine, also while a fault cuts the node off from its peers. A client has only those that
+   * it serves.
+   */
   readonly endpoints: {
-    /** The API of the client, such as the RPC of CometBFT or geth. For Trellis' own node it is the same as `trellis`. */
+    /**
+     * The API of the client, such as the RPC of CometBFT or geth. For Trellis' own node it is the same as `trellis`.
+     */
     readonly rpc: string
     /** The HTTP API that Trellis serves for every node: `/status`, `/metrics`, `/v1/blocks`. */
     readonly trellis: string
@@ -230,11 +246,14 @@ export interface RunningTestnet extends AsyncDisposable {
   status(options?: AbortOptions): Promise<NodeReading[]>
   /** Returns the last lines that a node's client has written, 100 by default. */
   logs(node: string, options?: AbortOptions & { readonly tail?: number }): Promise<string[]>
-  /** Waits until every node has reached the goal. @throws TrellisError `timeout`, which shows the nodes that have not */
+  /**
+   * Waits until every node has reached the goal.
+   * @throws TrellisError `timeout`, which shows the nodes that have not
+   */
   until(goal: Goal, options?: UntilOptions): Promise<void>
   /**
-   * Runs a script that injects faults, lifts those that are left, waits for the heal and returns the verdict. When the script
-   * throws, its faults are lifted and its error is thrown again.
+   * Runs a script that injects faults, lifts those that are left, waits for the heal and returns the verdict. When the
+   * script throws, its faults are lifted and its error is thrown again.
    */
   experiment(script: (chaos: Chaos) => unknown, options?: ScriptOptions): Promise<RunVerdict>
   /** Runs an experiment from a file or an object and returns the verdict. */
@@ -243,7 +262,8 @@ export interface RunningTestnet extends AsyncDisposable {
     options?: JudgeOptions & { readonly workload?: WorkloadFunction },
   ): Promise<RunVerdict>
   /**
-   * Writes the data of all nodes into a new file for the option `from`, and returns the height of their head. The nodes are restarted.
+   * Writes the data of all nodes into a new file for the option `from`, and returns the height of their head. The nodes
+   * are restarted.
    * @throws TrellisError `refused` when the file exists, or `not-ready` when the nodes have no common head
    */
   save(path: string, options?: AbortOptions): Promise<{ readonly height: number }>
@@ -289,7 +309,10 @@ export interface VerdictFiles {
 
 /** The verdict as `trellis chaos run -o json` prints it, and the run that it is about. */
 export interface RunVerdict extends Verdict {
-  /** Throws for a run that failed without a record, as when a node crashed in a simulation. `save` then skips record and report. */
+  /**
+   * Throws for a run that failed without a record, as when a node crashed in a simulation. `save` then skips record
+   * and report.
+   */
   readonly record: RunRecord
   /**
    * The absolute path of the run's folder. It holds the input files, the record, the verdict and the report, and for a

@@ -9,8 +9,8 @@ declare module 'vitest' {
   // biome-ignore lint/suspicious/noExplicitAny: a merged interface must repeat the parameters of Vitest's
   interface Matchers<T = any> {
     /**
-     * Expects the verdict `passed`, and otherwise prints what happened. `not.toPass()` expects `failed`: an inconclusive run
-     * proves nothing, so it satisfies neither.
+     * Expects the verdict `passed`, and otherwise prints what happened. `not.toPass()` expects `failed`: an
+     * inconclusive run proves nothing, so it satisfies neither.
      *
      * @example
      * expect(await run('experiment.yaml', { on: 'testnet.yaml', simulated: true })).toPass()
@@ -32,7 +32,8 @@ expect.extend({
 })
 
 /**
- * Starts a testnet that stops when the test of this context ends. With `keep: 'on-failure'`, any failure of the test keeps it running.
+ * Starts a testnet that stops when the test of this context ends. With `keep: 'on-failure'`, any failure of the test
+ * keeps it running.
  *
  * @example
  * const net = await startInTest(context, 'testnet.yaml', { keep: 'on-failure' })

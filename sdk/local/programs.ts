@@ -34,7 +34,10 @@ function whyNoProgram(path: string): string | undefined {
   return statSync(path).isFile() ? `${path} is not executable (\`chmod +x\` changes that)` : `${path} is not a program`
 }
 
-/** Returns a script that a command names and that does not exist. Other relative paths may be those of files that it creates. */
+/**
+ * Returns a script that a command names and that does not exist. Other relative paths may be those of files that
+ * it creates.
+ */
 function missingScript([program = '', ...args]: readonly string[], file: string): string | undefined {
   const isScript = (word: string, index: number): boolean =>
     isRelativeWord(word) && (SCRIPT_NAME.test(word) || (index === 0 && INTERPRETER.test(basename(program))))

@@ -72,7 +72,10 @@ export function localTestnetUnderTest(on: string | Testnet, env: NodeJS.ProcessE
   throw new UsageError(`testnet ${on} does not run`, 'start it with `trellis up FILE`')
 }
 
-/** Returns the runs of the experiment, with absolute paths. @throws InputError or UsageError when one cannot run here */
+/**
+ * Returns the runs of the experiment, with absolute paths.
+ * @throws InputError or UsageError when one cannot run here
+ */
 export function planHere({ document, file, on }: PlanRequest, env: NodeJS.ProcessEnv): PlannedRun[] {
   assertNotAborted(document.value)
   const place = localTestnetUnderTest(on, env)
@@ -101,7 +104,10 @@ async function acquireTestnet(
   return await queueForTestnet(testnet.folder, experiment.metadata.name, onWait, signal)
 }
 
-/** Claims the testnet and returns the function that releases it. @throws UsageError while another experiment runs there */
+/**
+ * Claims the testnet and returns the function that releases it.
+ * @throws UsageError while another experiment runs there
+ */
 function claimNow({ name, folder }: LocalTestnet, { metadata }: ChaosExperiment): () => void {
   const got = claimTestnet(folder, metadata.name)
   if ('release' in got) return got.release
@@ -150,7 +156,10 @@ async function targetOf(
   return target
 }
 
-/** Runs the experiment on its testnets, which stay claimed until the recording is closed. @throws PreflightFailed, UsageError */
+/**
+ * Runs the experiment on its testnets, which stay claimed until the recording is closed.
+ * @throws PreflightFailed, UsageError
+ */
 export async function recordHere(
   root: string,
   failures: FailureStore,

@@ -30,7 +30,10 @@ export function nodeTroubles(testnet: string, nodes: readonly NodeState[], lacks
   return rest > 0 ? [...shown, `${plural(rest, 'more node')} cannot run; see \`trellis nodes ${testnet}\``] : shown
 }
 
-/** Returns a function that takes each later state of the nodes, and reports those that crash, cannot run or are ready again. */
+/**
+ * Returns a function that takes each later state of the nodes, and reports those that crash, cannot run or are
+ * ready again.
+ */
 export function troubleReporter(
   testnet: string,
   first: readonly NodeState[],

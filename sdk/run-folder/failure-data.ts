@@ -1,5 +1,5 @@
-// The testnets that failed runs have saved, and the bound on their size and age (ADR 15). They contain keys, so they are not in
-// the folders of the runs, which people share and CI systems upload.
+// The testnets that failed runs have saved, and the bound on their size and age (ADR 15). They contain keys, so they
+// are not in the folders of the runs, which people share and CI systems upload.
 
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'

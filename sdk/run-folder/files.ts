@@ -88,7 +88,10 @@ export function writeRecording(folder: string, documents: Candidate, { record, j
 export const reportPageOf = ({ record, verdict, logs }: RunEvidence, scene: ShownScene): string | undefined =>
   verdict.soak ? soakHtml(verdict, verdict.soak) : record && verdictHtml(record, verdict, logs, scene)
 
-/** Writes the logs, the scene, the report and the verdict. A folder is complete when it has verdict.json. @throws the system's error */
+/**
+ * Writes the logs, the scene, the report and the verdict. A folder is complete when it has verdict.json.
+ * @throws the system's error
+ */
 export function writeEvidence(folder: string, evidence: RunEvidence): void {
   const { verdict, record, logs = [], threads = [], dataFile } = evidence
   const scene = shownScene(evidence)

@@ -34,7 +34,9 @@ export interface ClusterReading {
   readonly cores: number | undefined
   /** Whether the faults of one of these runs have begun. Such a run has all its pods. */
   readonly isUnderWay: boolean
-  /** This is true if this user may not list the quotas, so that `quotas` is empty although the namespace may have some. */
+  /**
+   * This is true if this user may not list the quotas, so that `quotas` is empty although the namespace may have some.
+   */
   readonly areQuotasForbidden?: boolean
 }
 
@@ -72,7 +74,10 @@ export class ClusterConcurrency {
     return this.#pods / (this.#nodes + RUNNER_PODS)
   }
 
-  /** Notes the start of a run. Returns the function to call at its end, which lowers `jobs` if the cluster was overloaded. */
+  /**
+   * Notes the start of a run. Returns the function to call at its end, which lowers `jobs` if the cluster
+   * was overloaded.
+   */
   begin(fromMs: number, nodes = this.#nodes): (toMs: number, wasOverloaded: boolean) => void {
     this.#runs++
     this.#pods += nodes + RUNNER_PODS

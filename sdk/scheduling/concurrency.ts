@@ -74,7 +74,10 @@ export class Concurrency {
     return Math.max(1, this.#runs - Math.round(this.#size - this.#jobs))
   }
 
-  /** Notes the start of a run. Returns the function to call at its end, which lowers `jobs` if the machine was overloaded. */
+  /**
+   * Notes the start of a run. Returns the function to call at its end, which lowers `jobs` if the machine
+   * was overloaded.
+   */
   begin(atMs: number, nodes = this.#nodes): (atMs: number, wasOverloaded: boolean) => void {
     const size = (nodes + OVERHEAD_NODES) / (this.#nodes + OVERHEAD_NODES)
     this.#runs++

@@ -9,7 +9,10 @@ import { findTestnet } from '../../local/state/testnets.ts'
 import { readTestnet } from '../documents.ts'
 import { UsageError } from '../errors.ts'
 
-/** Returns the testnet of this machine, or the one in a file beside the experiment's file or one folder up. @throws UsageError */
+/**
+ * Returns the testnet of this machine, or the one in a file beside the experiment's file or one folder up.
+ * @throws UsageError
+ */
 export function findSimulatedTestnet(name: string, file: string, env: NodeJS.ProcessEnv): Testnet {
   const local = findTestnet(rootOfStateFolders(env), name)?.record?.testnet as Testnet | undefined
   if (local) return local

@@ -31,7 +31,10 @@ const withReports = (comparison: Comparison, change: (path: string) => string): 
   runs: comparison.runs.map(run => (run.report === undefined ? run : { ...run, report: change(run.report) })),
 })
 
-/** Returns the result for a file in this folder. The paths of its reports are then relative, so that both can be moved together. */
+/**
+ * Returns the result for a file in this folder. The paths of its reports are then relative, so that both can be
+ * moved together.
+ */
 export const seenFrom = (folder: string, comparison: Comparison): Comparison =>
   withReports(comparison, path => relative(folder, path))
 
@@ -102,7 +105,9 @@ export function readSuiteResult(path: string): Comparison {
 
 export type SuiteIdentity = Pick<Comparison, 'experiment' | 'testnet' | 'options'>
 
-/** Returns `chaos on mynet`, or `halves on mynet with --simulated`. Results with the same text are of the same suite. */
+/**
+ * Returns `chaos on mynet`, or `halves on mynet with --simulated`. Results with the same text are of the same suite.
+ */
 export const suiteText = ({ experiment, testnet, options = [] }: SuiteIdentity): string =>
   `${experiment} on ${testnet}${options.length > 0 ? ` with ${options.join(' ')}` : ''}`
 

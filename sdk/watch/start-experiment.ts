@@ -1,4 +1,5 @@
-// Starts an experiment on the testnet that the dashboard shows, whichever testnet its file names, and aborts one in a cluster.
+// Starts an experiment on the testnet that the dashboard shows, whichever testnet its file names, and aborts one in
+// a cluster.
 
 import { spawn } from 'node:child_process'
 import { closeSync, openSync, readFileSync } from 'node:fs'
@@ -16,7 +17,10 @@ const STARTED_WITHIN_MS = 10_000
 const POLL_MS = 100
 const MAX_REASON_CHARS = 300
 
-/** Starts a process that outlives the dashboard. Returns a sentence about it. @throws Error with the reason when it failed */
+/**
+ * Starts a process that outlives the dashboard. Returns a sentence about it.
+ * @throws Error with the reason when it failed
+ */
 export async function startHere(root: string, testnet: string, file: string, env: NodeJS.ProcessEnv): Promise<string> {
   const { metadata, spec } = readExperimentFile(file).written
   const folder = testnetFolder(root, testnet)

@@ -1,5 +1,5 @@
-// Replaces node/stacks/kademlia/rpc/channel.ts and server.ts: the same calls in frames of their own, because Node's HTTP/2 does
-// not follow virtual time. Calls of one connection share it without flow control.
+// Replaces node/stacks/kademlia/rpc/channel.ts and server.ts: the same calls in frames of their own, because Node's
+// HTTP/2 does not follow virtual time. Calls of one connection share it without flow control.
 
 import { once } from 'node:events'
 import { type Duplex, Readable } from 'node:stream'

@@ -1,5 +1,5 @@
-// Replaces the codec and the keys of @libp2p/peer-store. Its datastore is a map in memory, which can keep objects as well
-// as bytes, and libp2p reads and writes it for every connection and every answer of the DHT.
+// Replaces the codec and the keys of @libp2p/peer-store. Its datastore is a map in memory, which can keep objects as
+// well as bytes, and libp2p reads and writes it for every connection and every answer of the DHT.
 import type { Peer as StoredPeer } from '../../node_modules/@libp2p/peer-store/dist/src/pb/peer.js'
 import * as keys from '../../node_modules/@libp2p/peer-store/dist/src/utils/peer-id-to-datastore-key.js'
 import { keyOfBytes, sharingResults } from './shared-results.ts'

@@ -1,4 +1,5 @@
-// A fault such as `replace` restarts nodes with another build, which may name a `release` and `args`. This file applies and checks them. Pure.
+// A fault such as `replace` restarts nodes with another build, which may name a `release` and `args`. This file applies
+// and checks them. Pure.
 
 import { placeholdersOf } from '../../api/check/clients/exec.ts'
 import { placeholdersIn } from '../../api/client/placeholders.ts'
@@ -12,7 +13,10 @@ import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { typesIn, writtenTraits } from '../../chaos/faults/table.ts'
 import { required } from '../../foundation/required.ts'
 
-/** Returns the testnet as it would be if its file gave this release to every group, and these arguments to every client and service. */
+/**
+ * Returns the testnet as it would be if its file gave this release to every group, and these arguments to every client
+ * and service.
+ */
 export function withBuild(given: Testnet, { release, args }: OtherBuild): Testnet {
   const testnet = release ? { ...given, spec: withRelease(given.spec, release) } : given
   if (!args) return testnet
@@ -27,7 +31,10 @@ export function withBuild(given: Testnet, { release, args }: OtherBuild): Testne
   return { ...testnet, spec: { ...testnet.spec, groups, services } }
 }
 
-/** Returns an error for each fault whose arguments have an unknown placeholder. A client would get it as it is, and crash. */
+/**
+ * Returns an error for each fault whose arguments have an unknown placeholder. A client would get it as it is,
+ * and crash.
+ */
 export function checkClientArguments(
   { spec: { faults } }: ChaosExperiment,
   { metadata, spec }: Testnet,

@@ -1,5 +1,5 @@
-// Computes which commands a sidecar runs for its node, and which files it writes. A preset proposes these as a `Launch`, and the
-// Testnet's file may change them. Pure.
+// Computes which commands a sidecar runs for its node, and which files it writes. A preset proposes these as a
+// `Launch`, and the Testnet's file may change them. Pure.
 
 import { exceptPanic } from '../../api/client/alarm.ts'
 import { apiSettingsOf, mapApiFiles, requestVariables } from '../../api/client/client-api.ts'
@@ -30,15 +30,19 @@ export interface TestnetParts {
   readonly placeholders: Placeholders
   /** Returns the content of `{genesis}`. */
   readonly chainDocument: () => Fields
-  /** Names the node that runs the setup, which makes files such as the genesis once for all nodes. It is undefined without a setup. */
+  /**
+   * Names the node that runs the setup, which makes files such as the genesis once for all nodes. It is undefined
+   * without a setup.
+   */
   readonly setupNode: string | undefined
   /** Returns a command in the form in which it can run. On one machine, its relative paths become absolute. */
   readonly commandOf: (node: ClientOwner, command: readonly string[]) => string[]
 }
 
 /**
- * Chooses the node that runs the testnet's setup, or returns undefined if no client has one. A node whose file describes a setup is
- * preferred to one whose preset does. Among those, a node that starts with the testnet and is not a twin is preferred.
+ * Chooses the node that runs the testnet's setup, or returns undefined if no client has one. A node whose file
+ * describes a setup is preferred to one whose preset does. Among those, a node that starts with the testnet and is not
+ * a twin is preferred.
  */
 export function setupNodeOf(nodes: readonly NodeSpec[]): string | undefined {
   const byFile = nodes.filter(node => requiredClient(node).settings.exec?.setup)
@@ -66,7 +70,8 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const { host, ...ports } = place.listen
   const { watch, stored } = exec
   const { status, api, produce } = fill(written, values, Object.values(requestVariables).flat())
-  // A path that begins with `/`, `./` or `../` is resolved like an argument of a command. Any other is in the node's folder.
+  // A path that begins with `/`, `./` or `../` is resolved like an argument of a command. Any other is in the
+  // node's folder.
   const fileAt = (path: string): string =>
     /^\.{0,2}\//.test(path) ? required(absolute([program, path]).at(-1), 'the path', path) : `${place.home}/${path}`
   const speaks = api ? mapApiFiles(apiSettingsOf(api), fileAt) : client.api && { standard: client.api }
@@ -131,7 +136,10 @@ function programOf(node: ClientOwner): string {
   return settings.command ?? client.program
 }
 
-/** If a command runs the same program as `exec.command`, this replaces that program with the user's build in `client.command`. */
+/**
+ * If a command runs the same program as `exec.command`, this replaces that program with the user's build
+ * in `client.command`.
+ */
 const withOwnProgram = (node: ClientOwner, [first = '', ...args]: readonly string[]): string[] => [
   first === requiredClient(node).settings.exec?.command?.[0] ? programOf(node) : first,
   ...args,

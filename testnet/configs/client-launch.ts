@@ -1,5 +1,6 @@
-// Derives the files and commands of clients from small inputs. On one machine, the testnet supervisor does that for all nodes. In a
-// cluster each pod does it for itself, so that the cluster stores the genesis and the list of nodes once (ADR 29). Pure.
+// Derives the files and commands of clients from small inputs. On one machine, the testnet supervisor does that for all
+// nodes. In a cluster each pod does it for itself, so that the cluster stores the genesis and the list of nodes once
+// (ADR 29). Pure.
 
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
@@ -21,7 +22,10 @@ import { clientConfig, type TestnetParts } from './client-config.ts'
 import { type ClientMember, restoredMembers, type StoredMember } from './members.ts'
 import { Placeholders, secp256k1Of } from './placeholders.ts'
 
-/** The input from which one client is derived. It has no secret, and the part that differs between nodes does not grow with the testnet. */
+/**
+ * The input from which one client is derived. It has no secret, and the part that differs between nodes does not grow
+ * with the testnet.
+ */
 interface LaunchInput
   extends FamilySettings,
     Pick<ClientNode, 'home' | 'listen' | 'outerHost' | 'peerHost' | 'firstSnapshotHeight' | 'discovery'> {
@@ -53,7 +57,10 @@ export interface PlannedClient extends Pick<SidecarConfig, 'name' | 'genesis' | 
 
 export type Planned<Config> = Omit<Config, 'client' | 'genesisHash'> & PlannedClient
 
-/** Replaces the inputs in each planned configuration with the client that is derived from them. All must belong to one testnet. */
+/**
+ * Replaces the inputs in each planned configuration with the client that is derived from them. All must belong to
+ * one testnet.
+ */
 export function withClients<Config extends PlannedClient>(
   planned: readonly Config[],
   commandOf: TestnetParts['commandOf'] = (_, command) => [...command],
@@ -123,7 +130,10 @@ export function withClients<Config extends PlannedClient>(
   })
 }
 
-/** Completes the configuration that a pod has merged from its files, by deriving its client. A service has nothing to derive. */
+/**
+ * Completes the configuration that a pod has merged from its files, by deriving its client. A service has nothing
+ * to derive.
+ */
 export function launchedLayer(layer: ConfigLayer): ConfigLayer {
   const { members: _, ...rest } = layer
   if (!('launch' in layer)) return rest

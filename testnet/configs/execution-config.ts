@@ -1,5 +1,5 @@
-// Makes the configurations of built-in nodes that drive an execution client, such as geth. Each combines the configuration of a
-// built-in node with the client that a sidecar would run. Pure.
+// Makes the configurations of built-in nodes that drive an execution client, such as geth. Each combines the
+// configuration of a built-in node with the client that a sidecar would run. Pure.
 
 import type { ExecutionConfig } from '../../api/configs/execution-config.ts'
 import { executionClients } from '../../api/testnet/protocols.ts'

@@ -9,7 +9,10 @@ export const CHAIN_ID_ANNOTATION = 'trellis.dev/chain-id'
 
 export const chainIdOf = ({ metadata }: Testnet): string => metadata.annotations?.[CHAIN_ID_ANNOTATION] ?? metadata.name
 
-/** Returns the genesis with these validators. `funded` lists the addresses that get `genesis.balance`, beside the accounts of the file. */
+/**
+ * Returns the genesis with these validators. `funded` lists the addresses that get `genesis.balance`, beside the
+ * accounts of the file.
+ */
 export function genesisOf(testnet: Testnet, validators: Genesis['validators'], funded: readonly string[]): Genesis {
   const { finality, genesis, maxBlockBytes } = testnet.spec.chain
   const { consensus = consensusOf(testnet.spec.network.stack) } = testnet.spec.chain

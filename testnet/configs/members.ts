@@ -1,5 +1,6 @@
-// A member is a node as the clients of all other nodes may know it: by its name, identity and address. All pods share one list of
-// members. To keep that list small, its stored form omits what the list `nodes` of the configuration already says. Pure.
+// A member is a node as the clients of all other nodes may know it: by its name, identity and address. All pods share
+// one list of members. To keep that list small, its stored form omits what the list `nodes` of the configuration
+// already says. Pure.
 
 import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
 import { required } from '../../foundation/required.ts'

@@ -30,8 +30,8 @@ const sharedSchema = nodeConfigSchema.pick({ genesis: true, roster: true, links:
 const ownSchema = nodeConfigSchema.omit({ genesis: true, roster: true, links: true })
 
 /**
- * Returns the configurations of all built-in nodes, in their order. Parts that are equal for all nodes are shared objects.
- * `addresses` must have an entry for the name of every node.
+ * Returns the configurations of all built-in nodes, in their order. Parts that are equal for all nodes are shared
+ * objects. `addresses` must have an entry for the name of every node.
  * @throws Error when a node has no address or a configuration is invalid, which is a bug in the caller
  */
 export function nodeConfigs(
@@ -107,8 +107,8 @@ function multiaddrs(
 }
 
 /**
- * Returns the links between regions, and the roster from which a node learns the region of each peer. Both are empty if no link is
- * restricted. The roster omits hosts that are DNS names, because a connection shows only IP addresses.
+ * Returns the links between regions, and the roster from which a node learns the region of each peer. Both are empty if
+ * no link is restricted. The roster omits hosts that are DNS names, because a connection shows only IP addresses.
  */
 export function rosterOf(
   { nodes, links }: ExpandedTestnet,

@@ -1,4 +1,5 @@
-// The values of the placeholders of a client (api/client/placeholders.ts). Keys are derived only when a text asks for them. Pure.
+// The values of the placeholders of a client (api/client/placeholders.ts). Keys are derived only when a text asks for
+// them. Pure.
 
 import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { bytesToHex } from '@noble/hashes/utils.js'
@@ -21,7 +22,10 @@ type Identity = (typeof identityPlaceholders)[number]
 /** The keys of other nodes are empty where the setup does not need them. */
 type KnownNode = ClientMember & Pick<NodeSpec, 'keys' | 'weight'>
 
-/** Derives a private secp256k1 key of 64 hex digits from an ed25519 public key. Returns an empty string if there is no key. */
+/**
+ * Derives a private secp256k1 key of 64 hex digits from an ed25519 public key. Returns an empty string if there is
+ * no key.
+ */
 const secp256k1Key = (publicKey?: string): string => (publicKey ? bytesToHex(nodeKey(publicKey)) : '')
 /** Returns the compressed public key of the secp256k1 key that is derived from this ed25519 key, as 66 hex digits. */
 export const secp256k1Of = (publicKey: string): string => bytesToHex(secp256k1.getPublicKey(nodeKey(publicKey)))
@@ -58,7 +62,10 @@ export class Placeholders {
     this.#validators = [...validators.map(({ name }) => name), ...later]
   }
 
-  /** Returns the values for the commands and files of a node. `peer` and `member` are the templates for one entry of `{peers}` and `{members}`. */
+  /**
+   * Returns the values for the commands and files of a node. `peer` and `member` are the templates for one entry of
+   * `{peers}` and `{members}`.
+   */
   of({ name, home, password, chain, listen, peers }: ClientNode, peer: string, member: string): PlaceholderValues {
     const { host, ...ports } = listen
     const place: Record<string, string> = {
@@ -83,7 +90,10 @@ export class Placeholders {
     }
   }
 
-  /** Returns the content of `{nodes}`: each node with its group, its weight, its keys and, if all nodes know it by the same, its address. */
+  /**
+   * Returns the content of `{nodes}`: each node with its group, its weight, its keys and, if all nodes know it by the
+   * same, its address.
+   */
   all(): Record<string, unknown>[] {
     return [...this.#nodes.values()].map(node => ({
       ...Object.fromEntries(

@@ -12,10 +12,16 @@ import { clientPorts, podClientPorts } from './sidecar-config.ts'
 
 /** A pod's address is not known before it runs, so the node listens on all. */
 const LISTEN_HOST = '0.0.0.0'
-/** Unless they connect directly, clients of other projects are reached through their sidecars only, and by `kubectl port-forward`. */
+/**
+ * Unless they connect directly, clients of other projects are reached through their sidecars only, and
+ * by `kubectl port-forward`.
+ */
 const CLIENT_HOST = '127.0.0.1'
 
-/** Returns the configuration of each node and service. `hostOf` returns the name or address under which others reach a container. */
+/**
+ * Returns the configuration of each node and service. `hostOf` returns the name or address under which others reach
+ * a container.
+ */
 export function containerConfigs(
   {
     expanded,

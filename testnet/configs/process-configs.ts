@@ -16,7 +16,9 @@ export function processConfigs(testnet: ExpandedTestnet, places: SidecarPlaces):
   return [...configsOfNodes(expanded, places), ...serviceConfigs(expanded, places)]
 }
 
-/** The configuration of a pod. That of a client has the inputs from which the pod derives the rest (client-launch.ts). */
+/**
+ * The configuration of a pod. That of a client has the inputs from which the pod derives the rest (client-launch.ts).
+ */
 export type PodConfig = NodeConfig | SidecarConfig | Planned<ExecutionConfig> | Planned<SidecarConfig>
 
 /** Returns the configurations of `processConfigs`, without deriving the files and commands of clients. */

@@ -79,7 +79,10 @@ function serviceConfig(testnet: ExpandedTestnet, service: ServiceSpec, places: S
 const portValues = (ports: Readonly<Record<string, number>>): Record<string, string> =>
   Object.fromEntries(Object.entries(ports).map(([name, port]) => [`port.${name}`, String(port)]))
 
-/** Returns how a service reaches the nodes that it uses: at their own addresses if connections are direct, and otherwise through relays. */
+/**
+ * Returns how a service reaches the nodes that it uses: at their own addresses if connections are direct, and otherwise
+ * through relays.
+ */
 function linksOf(
   testnet: ExpandedTestnet,
   service: ServiceSpec,
@@ -108,7 +111,10 @@ function linksOf(
   }
 }
 
-/** Returns the chain's id and accounts for a service. Like `trellis env`, it takes the client of the first group and the first list of accounts. */
+/**
+ * Returns the chain's id and accounts for a service. Like `trellis env`, it takes the client of the first group and the
+ * first list of accounts.
+ */
 function chainOf({ nodes, genesis, runAccounts }: ExpandedTestnet): ServiceConfig['chain'] {
   const { client, settings } = required(nodes[0], 'the first node').client ?? {}
   const chainId = client?.chainId ?? genesis.chainId

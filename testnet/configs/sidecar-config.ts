@@ -21,7 +21,10 @@ interface SidecarAddresses {
   readonly host: string
   /** Where its client listens, when that differs. */
   readonly clientHost?: string
-  /** In a pod with direct connections: the stand-in for the address at which the clients of other nodes reach its client. */
+  /**
+   * In a pod with direct connections: the stand-in for the address at which the clients of other nodes reach
+   * its client.
+   */
   readonly peerHost?: string
   /** Where the sidecars of services reach its port `http`, when that differs from `host`. */
   readonly statusHost?: string
@@ -40,7 +43,10 @@ const FIRST_RELAY_PORT = 17_500
 export const FROM_RELAYS = 'from relays'
 export const FROM_RELAYS_PORT = FIRST_RELAY_PORT - 1
 
-/** Returns a function that gives the named ports of a node's client and of its relays. The client's ports have their usual numbers. */
+/**
+ * Returns a function that gives the named ports of a node's client and of its relays. The client's ports have their
+ * usual numbers.
+ */
 export function clientPorts(
   expanded: ExpandedTestnet,
   direct = false,
@@ -66,7 +72,10 @@ export function clientPorts(
   }
 }
 
-/** Tells whether every node needs one address that is valid for all others. Seed nodes would provide such addresses in another way. */
+/**
+ * Tells whether every node needs one address that is valid for all others. Seed nodes would provide such addresses in
+ * another way.
+ */
 const needsMesh = (expanded: ExpandedTestnet): boolean =>
   seedNodesOf(expanded).length === 0 &&
   [...new Map(expanded.nodes.map(({ group, client }) => [group, client])).values()].some(
@@ -74,8 +83,8 @@ const needsMesh = (expanded: ExpandedTestnet): boolean =>
   )
 
 /**
- * Returns the ports of each client in its pod. Where all need the same list of addresses, a node has the same loopback port in every
- * pod: its client listens there in its own pod, and a relay to it in all others.
+ * Returns the ports of each client in its pod. Where all need the same list of addresses, a node has the same loopback
+ * port in every pod: its client listens there in its own pod, and a relay to it in all others.
  */
 export function podClientPorts(expanded: ExpandedTestnet): ReturnType<typeof clientPorts> {
   const usual = clientPorts(expanded)
@@ -88,9 +97,10 @@ export function podClientPorts(expanded: ExpandedTestnet): ReturnType<typeof cli
 }
 
 /**
- * Returns a function that gives the peers that a node dials. With `dials: once`, only one node of a pair dials the other.
- * That is a twin, or a node that joins the running testnet, because its peer retries only rarely by then. Otherwise it is the node
- * whose group lists the other's group in `peers`. If that does not decide, it is the later node of the list.
+ * Returns a function that gives the peers that a node dials. With `dials: once`, only one node of a pair dials the
+ * other. That is a twin, or a node that joins the running testnet, because its peer retries only rarely by then.
+ * Otherwise it is the node whose group lists the other's group in `peers`. If that does not decide, it is the later
+ * node of the list.
  */
 function dialledIn({ nodes }: Pick<ExpandedTestnet, 'nodes'>): (node: NodeSpec) => string[] {
   const order = new Map(nodes.map(({ name }, index) => [name, index]))
@@ -145,7 +155,10 @@ const sharedFields = { testnet: true, genesis: true, nodes: true, roster: true, 
 const sharedSchema = sidecarConfigSchema.pick(sharedFields)
 const ownSchema = sidecarConfigSchema.omit({ ...sharedFields, client: true, genesisHash: true })
 
-/** Returns the configurations with the inputs from which client-launch.ts derives the clients. Equal parts are shared objects. */
+/**
+ * Returns the configurations with the inputs from which client-launch.ts derives the clients. Equal parts are
+ * shared objects.
+ */
 export function plannedSidecars(expanded: ExpandedTestnet, places: SidecarPlaces): Planned<SidecarConfig>[] {
   const { dataDirOf, direct = false, inPods = false } = places
   const { name: testnet, genesis, nodes, firstSnapshotHeight: firstHeight } = expanded

@@ -10,9 +10,9 @@ type Own<Network> = Network extends unknown ? Omit<Network, 'bootstrap' | 'stati
 export type StackParameters = Own<NodeConfig['network']>
 
 /**
- * Returns the parameters of `spec.network` with their defaults. Those of gossipsub come from the node's settings, because nodes may differ.
- * `spokes` is the number of the node's peers in a star, and 0 in any other topology. The peers of a hub cannot pass an item on to
- * each other, so the hub must offer it to all of them.
+ * Returns the parameters of `spec.network` with their defaults. Those of gossipsub come from the node's settings,
+ * because nodes may differ. `spokes` is the number of the node's peers in a star, and 0 in any other topology. The
+ * peers of a hub cannot pass an item on to each other, so the hub must offer it to all of them.
  */
 export function stackParameters(network: TestnetNetwork, { gossipsub }: Settings, spokes: number): StackParameters {
   switch (network.stack) {

@@ -14,8 +14,8 @@ export const scriptsOf = (spec: Spec, group: string): readonly ShippedScript[] =
   spec.scripts && pathWordsOf(spec).some(({ owner }) => owner === group) ? spec.scripts : []
 
 /**
- * Returns where a script is stored, relative to the folder that is mounted in a container. The Testnet's own folder is nested in
- * that folder deeply enough that a script's `../` stays inside it.
+ * Returns where a script is stored, relative to the folder that is mounted in a container. The Testnet's own folder is
+ * nested in that folder deeply enough that a script's `../` stays inside it.
  */
 export function scriptPlace(scripts: readonly ShippedScript[], path: string): string {
   const depth = Math.max(...scripts.map(script => pathParts(script.path).lastIndexOf('..') + 1))

@@ -2,7 +2,10 @@
 import { IMAGE_ENV_VARIABLE, TOOLS_FOLDER } from '../../api/cluster/pod-layout.ts'
 
 const LOADER = [`${TOOLS_FOLDER}/loader`, '--library-path', `${TOOLS_FOLDER}/lib`]
-/** These variables of an image would change how our Node.js runs. An engine cannot unset a variable of an image, so they are made empty. */
+/**
+ * These variables of an image would change how our Node.js runs. An engine cannot unset a variable of an image, so they
+ * are made empty.
+ */
 const DISTURBING =
   /^(LD_(PRELOAD|AUDIT|DEBUG)|NODE_(OPTIONS|DEBUG|USE_ENV_PROXY|V8_COVERAGE|ICU_DATA|COMPILE_CACHE)|OPENSSL_CONF|DEBUG)$/
 /**

@@ -16,7 +16,10 @@ const namedImage = (spec: Spec, group: TestnetGroup) => startingClient(spec, gro
 
 const namesReleaseImage = ({ releases }: Spec): boolean => releaseName.options.some(name => releases?.[name]?.image)
 
-/** Returns the image that the Testnet names for the group, or else the one that the client's makers publish, or else `usual`. */
+/**
+ * Returns the image that the Testnet names for the group, or else the one that the client's makers publish, or
+ * else `usual`.
+ */
 export function groupImage(spec: Spec, group: TestnetGroup, usual?: string): string | undefined {
   const image = namedImage(spec, group) ?? clientOf({ spec }, group)?.client.image ?? usual
   const tag = startingClient(spec, group)?.version

@@ -1,5 +1,5 @@
-// Finds the site at which a testnet runs, and the abilities that Trellis lacks there, as far as the Testnet's file shows them.
-// A `Lack` gives the reason why an ability is missing, and the fix. Pure.
+// Finds the site at which a testnet runs, and the abilities that Trellis lacks there, as far as the Testnet's file
+// shows them. A `Lack` gives the reason why an ability is missing, and the fix. Pure.
 
 import { type Ability, abilities, type Lack, type Lacks } from '../../api/abilities.ts'
 import type { FreezeLimit } from '../../api/cluster/pod-members.ts'
@@ -116,7 +116,10 @@ export function chosenWorld({ cluster, simulated }: Partial<Record<'cluster' | '
   return cluster ? 'cluster' : 'local'
 }
 
-/** Returns what the liveness probe of an attached pod rules out. A kill of such a pod is a freeze until its end (ADR 28). */
+/**
+ * Returns what the liveness probe of an attached pod rules out. A kill of such a pod is a freeze until its end
+ * (ADR 28).
+ */
 export function lacksOfProbe(node: string, { maxSeconds, gapSeconds }: FreezeLimit): Lacks {
   const raise = "raise the probe's `failureThreshold`"
   const shorten = `give the fault a \`duration\` of at most ${maxSeconds}s`

@@ -21,10 +21,16 @@ interface Difference {
 
 const names: Readonly<Record<NodeDifference, string>> = { timeZone: 'time zone', cores: 'cores', cache: 'cache' }
 
-/** At any moment one of these has another date than UTC. The second is also 45 minutes off, and has daylight saving time. */
+/**
+ * At any moment one of these has another date than UTC. The second is also 45 minutes off, and has daylight
+ * saving time.
+ */
 const TIME_ZONES = ['Etc/GMT+12', 'Pacific/Chatham']
 
-/** The tracer keeps the programs that it starts on one core. An execution client is not among them, so Go is limited too. */
+/**
+ * The tracer keeps the programs that it starts on one core. An execution client is not among them, so Go is
+ * limited too.
+ */
 const ONE_CORE_VARIABLES = { TRELLIS_ONE_CORE: '1', GOMAXPROCS: '1' }
 const ONE_CORE: Difference = { kind: 'cores', value: '1', client: { env: ONE_CORE_VARIABLES } }
 
@@ -32,15 +38,17 @@ const ONE_CORE: Difference = { kind: 'cores', value: '1', client: { env: ONE_COR
 export const DIFFERING_VARIABLES = ['TZ', ...Object.keys(ONE_CORE_VARIABLES)]
 
 /**
- * Returns the nodes with the differences of `spec.chaos.differences`. The first node stays as it is written, and the others get them
- * in turn, so that each has as few as possible. A variable that the file sets for a node is not changed.
+ * Returns the nodes with the differences of `spec.chaos.differences`. The first node stays as it is written, and the
+ * others get them in turn, so that each has as few as possible. A variable that the file sets for a node is
+ * not changed.
  */
 export function withDifferences(nodes: readonly NodeSpec[], spec: Testnet['spec']): NodeSpec[] {
   const wanted = spec.chaos?.differences ?? []
   const others = nodes.filter(node => node.client && isHonest(node) && !node.twinOf).slice(1)
   if (wanted.length === 0) return [...nodes]
   const zones = TIME_ZONES.map((TZ): Difference => ({ kind: 'timeZone', value: TZ, client: { env: { TZ } } }))
-  // The kinds that are not wanted are assigned too, and dropped afterwards, so that a node keeps its differences when shrinking leaves out another kind.
+  // The kinds that are not wanted are assigned too, and dropped afterwards, so that a node keeps its differences when
+  // shrinking leaves out another kind.
   const dealt = Map.groupBy([...zones, ONE_CORE, ...otherCaches(spec)], (_, turn) => others[turn % others.length])
   return nodes.map(node => {
     const own = (dealt.get(node) ?? []).filter(each => wanted.includes(each.kind) && !setsVariableOf(node, each, spec))
@@ -49,7 +57,10 @@ export function withDifferences(nodes: readonly NodeSpec[], spec: Testnet['spec'
   })
 }
 
-/** Returns the alternatives of the variation `cache`, unless the file has chosen those settings or the release lacks them. */
+/**
+ * Returns the alternatives of the variation `cache`, unless the file has chosen those settings or the release
+ * lacks them.
+ */
 function otherCaches(spec: Testnet['spec']): Difference[] {
   const { cache } = withPresetVariations(spec.variations ?? {}, presetVariations(spec), spec)
   if (!cache || !hasAlternatives(cache)) return []

@@ -23,7 +23,10 @@ import { plannedFacts } from './facts.ts'
 import { experimentOn, longestOpenMs } from './heal-time.ts'
 import { checkLossLimit } from './load.ts'
 
-/** A transfer over a bridge gets at least this time and this many blocks. It takes a few rounds of its relayer, or must wait for finality. */
+/**
+ * A transfer over a bridge gets at least this time and this many blocks. It takes a few rounds of its relayer, or must
+ * wait for finality.
+ */
 const TRANSFER = { leastMs: 60_000, blocks: 60 }
 
 /** One testnet of a run, with the experiment as it runs there. */
@@ -36,7 +39,10 @@ export interface ExperimentPart {
   readonly others: readonly string[]
 }
 
-/** Returns a part for each testnet. The limits, the checks, the workload and what is expected of sides and validators are about the first. */
+/**
+ * Returns a part for each testnet. The limits, the checks, the workload and what is expected of sides and validators
+ * are about the first.
+ */
 export function experimentParts(experiment: ChaosExperiment, testnet: Testnet): ExperimentPart[] {
   const all = testnetsIn(testnet)
   const names = all.map(({ metadata }) => metadata.name)
@@ -66,8 +72,8 @@ export function intendedRun({ experiment, testnet }: ExperimentPart, world: Worl
 }
 
 /**
- * Returns the errors of the experiment on this testnet. Missing abilities are usually reported by the plan. A file with errors gets
- * no plan, so in that case they are added here, and the user sees everything at once.
+ * Returns the errors of the experiment on this testnet. Missing abilities are usually reported by the plan. A file with
+ * errors gets no plan, so in that case they are added here, and the user sees everything at once.
  */
 export function checkPart(part: ExperimentPart, world: WorldName): RuleViolation[] {
   const { experiment, testnet, others } = part
@@ -109,7 +115,10 @@ function checkReleaseImages({ experiment, testnet }: ExperimentPart): RuleViolat
   )
 }
 
-/** Returns the values of the experiment for each testnet, and the bridges. A script passes the faults that it has made so far. */
+/**
+ * Returns the values of the experiment for each testnet, and the bridges. A script passes the faults that it has made
+ * so far.
+ */
 export function resolveRun(written: ChaosExperiment, testnet: Testnet, faults = written.spec.faults) {
   const experiment = { ...written, spec: { ...written.spec, faults } }
   return {
@@ -139,7 +148,8 @@ export function bridgesIn(experiment: ChaosExperiment, testnet: Testnet) {
   const blocksMs = testnetsIn(testnet).map(({ spec }) => TRANSFER.blocks * blockIntervalOf(spec))
   // The `duration` of a fault with a time limit is not its length.
   const timed = experiment.spec.faults.filter(fault => !typesIn(fault)[0]?.timeLimit)
-  // A relayer that doubles its wait after each failure may retry as long after a fault as the fault lasted. It then has a backlog too.
+  // A relayer that doubles its wait after each failure may retry as long after a fault as the fault lasted. It then has
+  // a backlog too.
   const backoffMs = Math.max(0, ...timed.map(({ duration = '0s' }) => milliseconds(duration)))
   const usualMs = Math.max(TRANSFER.leastMs, ...blocksMs)
   return bridgesOf(testnet).map((bridge): typeof bridge & TransferLimit => {

@@ -26,13 +26,19 @@ function describeApiOf({ client }: NodeSpec) {
   return describeApi(apiSettingsOf(client?.settings.exec?.api).standard ?? client?.client.api)
 }
 
-/** Tells whether Trellis only guesses the format of this node's transactions, because the user's build may contain another application. */
+/**
+ * Tells whether Trellis only guesses the format of this node's transactions, because the user's build may contain
+ * another application.
+ */
 function getsGuessedTransactions(node: NodeSpec): boolean {
   const { command, image, exec } = node.client?.settings ?? {}
   return Boolean(describeApiOf(node).guessesTransactions && !exec?.submit && (command ?? image ?? exec?.command))
 }
 
-/** Returns the fields of a status that no node's `exec.api` maps, and that are therefore never reported. What a script or a standard API reports shows only in a run. */
+/**
+ * Returns the fields of a status that no node's `exec.api` maps, and that are therefore never reported. What a script
+ * or a standard API reports shows only in a run.
+ */
 const unreportedBy = (nodes: readonly NodeSpec[]) =>
   (['finalized', 'producer', 'doubleSigners', 'validators'] as const).filter(field =>
     nodes.every(({ client }) => {

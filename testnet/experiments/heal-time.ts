@@ -18,17 +18,22 @@ import { blockIntervalSource, chainPromises } from './promises.ts'
 
 /** Linux waits at most so long before it retransmits (TCP_RTO_MAX). */
 const MAX_RETRANSMIT_MS = 120_000
-/** Each validator votes once in an epoch, so equal branches can take turns as the head: with Lodestar for up to three. */
+/**
+ * Each validator votes once in an epoch, so equal branches can take turns as the head: with Lodestar for up to three.
+ */
 const UNDECIDED_EPOCHS = 4
-/** Only a new block ends a tie or shows a node that it is behind. It may take so many intervals, by chance or by timeouts. */
+/**
+ * Only a new block ends a tie or shows a node that it is behind. It may take so many intervals, by chance or
+ * by timeouts.
+ */
 const HEAL_BLOCKS = 20
 /** The measured length of a fault is rounded up by about this factor at most, so that a day has some fifty steps. */
 const LENGTH_STEP = 1.2
 
 /**
- * Resolves an experiment for this testnet. On a chain whose blocks do not become final by votes, the run waits for finality only if
- * the experiment asks for that. If the experiment is portable or has no fixed `heal.within`, the time for the heal is raised to what
- * the clients need by their own timers.
+ * Resolves an experiment for this testnet. On a chain whose blocks do not become final by votes, the run waits for
+ * finality only if the experiment asks for that. If the experiment is portable or has no fixed `heal.within`, the time
+ * for the heal is raised to what the clients need by their own timers.
  */
 export function experimentOn(document: ChaosExperiment, testnet: Testnet): Experiment {
   const resolved = resolveExperiment(document, isFinalByVotes(chainPromises(testnet).finality))
@@ -65,8 +70,9 @@ export const longestOpenMs = ({ faults }: Experiment): number =>
   Math.max(0, ...faults.filter(hasOpenLength).map(({ durationMs }) => durationMs ?? 0))
 
 /**
- * Returns a series of lengths in milliseconds, up to the longest that a fault of open length can take. The time for the heal is
- * computed in advance for each, because the runner, which measures the real length, knows nothing about clients.
+ * Returns a series of lengths in milliseconds, up to the longest that a fault of open length can take. The time for the
+ * heal is computed in advance for each, because the runner, which measures the real length, knows nothing
+ * about clients.
  */
 function possibleLengths(values: Experiment): number[] {
   const mostMs = longestOpenMs(values)
@@ -80,7 +86,8 @@ function neededMs(values: Experiment, testnet: Testnet): number {
   const { blocks, finality, healsWithin = '0s', blockWithin = '0s' } = chainPromises(testnet)
   const clients = testnet.spec.groups.flatMap(group => clientOf(testnet, group)?.client ?? [])
   const mayDropPackets = values.injector !== 'userspace' && testnet.spec.chaos?.kernel !== false
-  // TCP doubles its wait after each retransmission, so after a fault the next one may be as far away as the fault was long.
+  // TCP doubles its wait after each retransmission, so after a fault the next one may be as far away as the fault
+  // was long.
   const retransmitMs = mayDropPackets
     ? Math.min(
         longestMs(
@@ -113,7 +120,10 @@ function neededMs(values: Experiment, testnet: Testnet): number {
   return Math.max(0, ...needs)
 }
 
-/** Returns the longest time for which the faults that `counts` accepts follow each other without a gap. Faults that never end need no heal. */
+/**
+ * Returns the longest time for which the faults that `counts` accepts follow each other without a gap. Faults that
+ * never end need no heal.
+ */
 function longestMs(faults: readonly ExperimentFault[], counts: (traits: FaultTraits) => unknown): number {
   let longest = 0
   let from = 0

@@ -1,4 +1,5 @@
-// Adds the upgrades that an experiment needs because the releases of its testnet cannot run side by side (ADR 21). Pure.
+// Adds the upgrades that an experiment needs because the releases of its testnet cannot run side by side (ADR
+// 21). Pure.
 
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { LEAST_HEAL_MS } from '../../chaos/experiment/resolve.ts'

@@ -19,7 +19,10 @@ import type { ExpandedTestnet, NodeSpec } from '../spec.ts'
  */
 const MODEST = { perSecond: 5, perBlock: 20, shareOfBlock: 0.25, perSecondAtAllNodes: 50 }
 
-/** Returns the rate and size of the workload's transactions, who pays for them, and why there are none if Trellis cannot send any. */
+/**
+ * Returns the rate and size of the workload's transactions, who pays for them, and why there are none if Trellis cannot
+ * send any.
+ */
 export function loadFactsOf({ spec }: Testnet, nodes: readonly NodeSpec[], blockIntervalMs: number): LoadFacts {
   const asked = spec.load ?? (nodes.some(({ role }) => role === 'load') ? builtInLoad : undefined)
   const payloadBytes = byteCount((asked ?? builtInLoad).payload)
@@ -65,7 +68,9 @@ function generatorFactsOf(
   return { generator: generatorOptionsOf(spec.load?.generator) }
 }
 
-/** Names the user's funds that the workload needs. The genesis of a built-in protocol funds accounts of Trellis' own. */
+/**
+ * Names the user's funds that the workload needs. The genesis of a built-in protocol funds accounts of Trellis' own.
+ */
 function findPayers({ chain, groups }: Testnet['spec']): string | undefined {
   if (chain.protocol !== 'exec') return undefined
   const payers = groups.flatMap(({ client }) => {

@@ -3,7 +3,10 @@ import { MAIN_PROCESS } from '../../api/client/exec.ts'
 import type { NamedProcess } from '../../chaos/model/select.ts'
 import type { NodeSpec } from '../spec.ts'
 
-/** Returns the processes of a node, each with the ports over which it talks to the others. Pass `ports` if Trellis has changed their numbers. */
+/**
+ * Returns the processes of a node, each with the ports over which it talks to the others. Pass `ports` if Trellis has
+ * changed their numbers.
+ */
 export function namedProcesses(
   { client, settings }: Pick<NonNullable<NodeSpec['client']>, 'client' | 'settings'>,
   isExecution: boolean,

@@ -28,12 +28,16 @@ import type { ExpandedTestnet } from '../spec.ts'
 import { lacksOf } from './abilities.ts'
 import { plannedFacts, testnetFacts } from './facts.ts'
 
-/** Returns what the nodes promise about their data. Trellis' own node survives its disk (ADR 4), and no other client says so. */
+/**
+ * Returns what the nodes promise about their data. Trellis' own node survives its disk (ADR 4), and no other client
+ * says so.
+ */
 export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedTestnet): StoragePromises {
   if (runsClients(spec))
     return {
       recoversFromFailedWrites: false,
-      // The clients that have a protocol here have checksums in their logs. Of a program that the user describes, that is unknown.
+      // The clients that have a protocol here have checksums in their logs. Of a program that the user describes, that
+      // is unknown.
       repairsTornLogs:
         spec.chain.protocol !== 'exec' &&
         !spec.groups.some(({ client }) => client?.exec?.command ?? client?.exec?.processes),
@@ -60,7 +64,10 @@ export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedT
   }
 }
 
-/** Returns the experiment with its times stretched to the pace of the chain, and without the limits that it does not promise. */
+/**
+ * Returns the experiment with its times stretched to the pace of the chain, and without the limits that it does
+ * not promise.
+ */
 export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment {
   const facts = plannedFacts(testnet)
   const factor = Math.max(1, facts.blockIntervalMs / WRITTEN_INTERVAL_MS)
@@ -70,7 +77,8 @@ export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment
   const isOwnChain = !runsClients(testnet.spec)
   const isAsWritten = isOwnChain && facts.blockIntervalMs >= WRITTEN_INTERVAL_MS
   const steadyMs = Math.max(steadyState.withinMs, usualSteadyMs(facts))
-  // The faults are planned before a run measures the interval, so their limits must hold for the slowest chain that it can measure.
+  // The faults are planned before a run measures the interval, so their limits must hold for the slowest chain that it
+  // can measure.
   const slowest = { ...facts, blockIntervalMs: longestIntervalMs(facts, steadyMs) }
   const holds = (limit: Limit): boolean => (dependsOnPace(limit) ? isAsWritten : isPromised(limit, compiled, slowest))
   const faults = experiment.faults.map(fault => atOwnPeriod(stretched(fault, stretch), facts))
@@ -94,7 +102,10 @@ export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment
   }
 }
 
-/** Returns why a sound chain of this testnet may not pass the experiment, which was fitted to it; undefined when it has to. */
+/**
+ * Returns why a sound chain of this testnet may not pass the experiment, which was fitted to it; undefined when it
+ * has to.
+ */
 export function whyUnfit(experiment: Experiment, testnet: Testnet): string | undefined {
   const expanded = expand(testnet)
   const facts = testnetFacts(expanded, lacksOf(testnet, 'local'), () => '', 0)
@@ -120,7 +131,10 @@ function allowedLeaves(facts: TestnetFacts, faults: readonly CompiledFault[]): P
   return { validators: { leave: 'allowed', join: 'allowed', loseWeight: 'allowed' } }
 }
 
-/** If a fault waits for a period that this chain does not have, this makes it wait for the chain's longest period that fits into a run. */
+/**
+ * If a fault waits for a period that this chain does not have, this makes it wait for the chain's longest period that
+ * fits into a run.
+ */
 function atOwnPeriod(fault: ExperimentFault, facts: TestnetFacts): ExperimentFault {
   const { when } = fault
   if (when?.boundary === undefined || facts.calendar?.some(({ name }) => name === when.boundary)) return fault
@@ -154,8 +168,8 @@ function stretched(fault: ExperimentFault, stretch: (ms: number) => number): Exp
 }
 
 /**
- * Tells whether a limit depends on the pace of the chain: on how many blocks fit into a fault, who makes them, and how soon nodes
- * reconnect. A limit that demands an exact depth does not.
+ * Tells whether a limit depends on the pace of the chain: on how many blocks fit into a fault, who makes them, and how
+ * soon nodes reconnect. A limit that demands an exact depth does not.
  */
 const dependsOnPace = ({ figure, atLeast }: Limit): boolean =>
   figure === 'producers' || ((figure === 'lag' || figure === 'reorgDepth') && atLeast === undefined)

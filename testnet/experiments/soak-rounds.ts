@@ -1,4 +1,5 @@
-// Writes the rounds of a soak. Each is an ordinary experiment with a mild fault that the chain promises to survive. Pure.
+// Writes the rounds of a soak. Each is an ordinary experiment with a mild fault that the chain promises to
+// survive. Pure.
 
 import { checkPlain } from '../../api/parsing/parse.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'

@@ -10,7 +10,9 @@ import type { Testnet, TestnetGroup } from '../../api/testnet/testnet.ts'
 import { describeApi } from '../../clients/families/specs.ts'
 import type { NodeSpec } from '../spec.ts'
 
-/** Returns what the nodes of a group can do by their family and by their own commands; undefined when that is nothing. */
+/**
+ * Returns what the nodes of a group can do by their family and by their own commands; undefined when that is nothing.
+ */
 export function changesOfGroup(
   spec: Testnet['spec'],
   group: TestnetGroup,

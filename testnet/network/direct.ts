@@ -14,7 +14,10 @@ export function udpPortsOf({ client, settings }: GroupClient, hasSeeds: boolean)
 export const peerPortsOf = ({ client }: GroupClient): number[] =>
   ['p2p', ...(client.udp ?? []), ...(client.peerPorts ?? [])].flatMap(name => client.ports[name as 'p2p'] ?? [])
 
-/** Returns whether a client can listen for peers at the address of its pod, and for all else on loopback. A file has only `{host}` for both. */
+/**
+ * Returns whether a client can listen for peers at the address of its pod, and for all else on loopback. A file has
+ * only `{host}` for both.
+ */
 export const keepsApiOnLoopback = ({ client, settings }: GroupClient): boolean =>
   client.takesPeerHost === true && !placeholdersIn(settings).includes('host')
 
@@ -37,6 +40,9 @@ export function formsOf({ client, settings: { exec } }: GroupClient): { peer: st
   return { peer, member: exec?.member ?? peer }
 }
 
-/** Returns whether a client gets the addresses of all members. Such clients compare their lists, so these must be the same on all nodes. */
+/**
+ * Returns whether a client gets the addresses of all members. Such clients compare their lists, so these must be the
+ * same on all nodes.
+ */
 export const getsMemberAddresses = (client: GroupClient): boolean =>
   namesMembers(client.settings) && placeholdersIn(formsOf(client).member).some(name => /^(host|port)\b/.test(name))

@@ -70,7 +70,10 @@ export function nodeEndpoints(
   return { ...Object.fromEntries(open.map(([name, template]) => [name, fill(template, values)])), trellis }
 }
 
-/** Returns the URL of a selected node's API, whose port is at the origin, with the scheme, credentials and path of `api.url`. */
+/**
+ * Returns the URL of a selected node's API, whose port is at the origin, with the scheme, credentials and path
+ * of `api.url`.
+ */
 function selectedUrl({ spec }: Testnet, name: string, origin: string): string {
   const group = spec.groups.find(({ nodes }) => nodes?.some(node => node.name === name))
   const { client, nodes = [] } = required(group, 'the group of node', name)
@@ -78,7 +81,10 @@ function selectedUrl({ spec }: Testnet, name: string, origin: string): string {
   return fill(apiSettingsOf(client?.exec?.api).url ?? origin, listedNodeValues({ name, url: origin }, index))
 }
 
-/** Returns the id and the funded accounts of the chain. `reported` has the parameters from a node's status, and is empty while no node answers. */
+/**
+ * Returns the id and the funded accounts of the chain. `reported` has the parameters from a node's status, and is empty
+ * while no node answers.
+ */
 export async function chainAccess(testnet: Testnet, reported: ChainParameters): Promise<ChainAccess> {
   const { name } = testnet.metadata
   const client = groupClient(testnet, { group: required(testnet.spec.groups[0], 'the first group').name })
@@ -90,7 +96,9 @@ export async function chainAccess(testnet: Testnet, reported: ChainParameters): 
   return { testnet: name, chainId, parameters, accounts }
 }
 
-/** Returns the keys and passwords among the variables of `trellis env`, with those in the outputs of the given `nodes`. */
+/**
+ * Returns the keys and passwords among the variables of `trellis env`, with those in the outputs of the given `nodes`.
+ */
 export const commandSecrets = (
   testnet: Testnet,
   { accounts, nodes = [] }: ChainAccess & Partial<ServedChain>,

@@ -7,10 +7,10 @@ import { required } from '../../foundation/required.ts'
 export type StaticShape = 'full' | 'ring' | 'star' | 'random'
 
 /**
- * Returns the peers of each node by its name. If A has B as a peer, B also has A. The hub of a star is the first name. `random` with degree d is the
- * union of d/2 random rings, so that it is connected and an expander (Law and Siu, INFOCOM 2003), with more edges until
- * every node has at least d peers; d must be below the number of names. `joinsAt` says when each node starts. At any time,
- * the nodes that have started so far form a connected network.
+ * Returns the peers of each node by its name. If A has B as a peer, B also has A. The hub of a star is the first name.
+ * `random` with degree d is the union of d/2 random rings, so that it is connected and an expander (Law and Siu,
+ * INFOCOM 2003), with more edges until every node has at least d peers; d must be below the number of names. `joinsAt`
+ * says when each node starts. At any time, the nodes that have started so far form a connected network.
  */
 export function peerings(
   shape: StaticShape,
@@ -49,8 +49,8 @@ export function peerings(
       }
       const countOf = (name: string) => peers.get(name)?.size ?? 0
       for (const name of names.filter(each => countOf(each) < degree)) {
-        // Rings may share edges, so nodes may lack peers. The least connected are chosen first, so that no degree becomes
-        // much larger.
+        // Rings may share edges, so nodes may lack peers. The least connected are chosen first, so that no degree
+        // becomes much larger.
         const strangers = shuffled(names, rng).filter(other => other !== name && !peers.get(name)?.has(other))
         strangers.sort((a, b) => countOf(a) - countOf(b))
         for (const stranger of strangers.slice(0, Math.max(0, degree - countOf(name)))) join(name, stranger)
@@ -81,8 +81,8 @@ export function withListedPeers(
 }
 
 /**
- * Returns the peers of each twin, which are the peers of its validator and their twins. Ordinary nodes do not dial twins.
- * `twins` maps the name of each validator to that of its twin.
+ * Returns the peers of each twin, which are the peers of its validator and their twins. Ordinary nodes do not dial
+ * twins. `twins` maps the name of each validator to that of its twin.
  */
 export const twinPeerings = (
   peers: ReadonlyMap<string, readonly string[]>,
@@ -98,7 +98,10 @@ export const twinPeerings = (
 /** Without discovery, each light node follows this many full nodes. */
 const FOLLOWED = 2
 
-/** Returns the full nodes that each light node dials. They are assigned round-robin, and do not dial light nodes themselves. */
+/**
+ * Returns the full nodes that each light node dials. They are assigned round-robin, and do not dial light
+ * nodes themselves.
+ */
 export const followings = (light: readonly string[], full: readonly string[]): Map<string, string[]> =>
   new Map(
     light.map((name, index) => [

@@ -1,9 +1,13 @@
-// Where the programs of a testnet reach the other testnets that they use. Each port has a relay, so that a fault can cut the link. Pure.
+// Where the programs of a testnet reach the other testnets that they use. Each port has a relay, so that a fault can
+// cut the link. Pure.
 
 import type { TestnetRelay, UsedProcess } from '../../api/testnet/several-testnets.ts'
 import { required } from '../../foundation/required.ts'
 
-/** The relays begin at this port. It is in the range that no client may use, above the ports of the relays between peers. */
+/**
+ * The relays begin at this port. It is in the range that no client may use, above the ports of the relays
+ * between peers.
+ */
 const FIRST_PORT = 17_760
 
 function destinationOf(url: string): TestnetRelay['to'] {

@@ -14,7 +14,10 @@ import {
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { required } from '../../foundation/required.ts'
 
-/** A Cosmos SDK chain has the funded accounts 0 to 9. The transfers of a run use the last, and relayers count down from this one. */
+/**
+ * A Cosmos SDK chain has the funded accounts 0 to 9. The transfers of a run use the last, and relayers count down from
+ * this one.
+ */
 const FIRST_RELAYER_ACCOUNT = 8
 
 /** Returns what another testnet gets of this node or service. */
@@ -46,8 +49,8 @@ export function whyUnknownVariable(
 }
 
 /**
- * Returns the testnet with the variables in the environment and the texts of each program that uses another testnet. The relayers of
- * the `earlier` testnets get their accounts first.
+ * Returns the testnet with the variables in the environment and the texts of each program that uses another testnet.
+ * The relayers of the `earlier` testnets get their accounts first.
  */
 export function withUsedTestnets(
   testnet: Testnet,

@@ -6,11 +6,15 @@ import type { ChainTerms } from './convergence.ts'
 
 type ChainFacts = Pick<ExpandedTestnet, 'genesis' | 'promises' | 'blockIntervalFrom' | 'load'>
 
-/** Returns the time between two blocks in milliseconds. A leader may make a further block for each write of the load. */
+/**
+ * Returns the time between two blocks in milliseconds. A leader may make a further block for each write of the load.
+ */
 export const intervalUnderLoadMs = ({ genesis: { blockIntervalMs }, promises, load: { rate } }: ChainFacts): number =>
   promises.blocks === 'leader' && rate ? 1_000 / (1_000 / blockIntervalMs + rate) : blockIntervalMs
 
-/** Returns the terms for `networkConditions`. Only a chain whose blocks are final by votes must finalize to be ready. */
+/**
+ * Returns the terms for `networkConditions`. Only a chain whose blocks are final by votes must finalize to be ready.
+ */
 export function chainTermsOf(facts: ChainFacts): ChainTerms {
   const { genesis, promises, blockIntervalFrom } = facts
   return {

@@ -1,4 +1,5 @@
-// The conditions of a testnet (docs/guides/kubernetes/not-ready.md), the same for processes of one machine and for pods. Pure.
+// The conditions of a testnet (docs/guides/kubernetes/not-ready.md), the same for processes of one machine and for
+// pods. Pure.
 
 import type { TestnetCondition } from '../../api/cluster/conditions.ts'
 import { isHonest } from '../../api/control/attack.ts'
@@ -73,12 +74,17 @@ const LAG_SLACK = 4 / 3
 /** A chain without a new block for so long stands still. A lottery has long waits: 20 mean intervals are 1 in 5e8. */
 const STILL_BLOCKS = 20
 const STILL_MS = 30_000
-/** If the block interval is not known, a chain stands still after this time. A slower chain must declare its interval. */
+/**
+ * If the block interval is not known, a chain stands still after this time. A slower chain must declare its interval.
+ */
 const UNKNOWN_STILL_MS = 300_000
 /** Clocks of healthy machines differ by less. The age of a head from further in the future is not known. */
 const CLOCK_TOLERANCE_MS = 5_000
 
-/** Returns by how many blocks heads may differ if they were seen at these times (in milliseconds), since the chain grows meanwhile. */
+/**
+ * Returns by how many blocks heads may differ if they were seen at these times (in milliseconds), since the chain
+ * grows meanwhile.
+ */
 export function maxLag(seenAt: readonly number[], blockIntervalMs: number): number {
   const spreadMs = seenAt.length === 0 ? 0 : seenAt.reduce(max) - seenAt.reduce(min)
   return MAX_LAG_BLOCKS + Math.ceil((2 * spreadMs) / blockIntervalMs)
@@ -86,7 +92,10 @@ export function maxLag(seenAt: readonly number[], blockIntervalMs: number): numb
 const max = (a: number, b: number): number => Math.max(a, b)
 const min = (a: number, b: number): number => Math.min(a, b)
 
-/** Returns all conditions of a testnet on this machine, from one round of requests. `remark` is added when all nodes are ready. */
+/**
+ * Returns all conditions of a testnet on this machine, from one round of requests. `remark` is added when all nodes
+ * are ready.
+ */
 export function localConditions(now: Observation, chain: ChainTerms, remark = ''): NamedConditionState[] {
   const latest = [...now.nodes.values()].flatMap(status => status ?? [])
   const silent = [...now.nodes].filter(([, status]) => status === null).map(([name]) => name)
@@ -115,8 +124,8 @@ export function localConditions(now: Observation, chain: ChainTerms, remark = ''
 
 /**
  * Returns the conditions Connected, Converged and, if blocks become final, Finalizing. Attackers do not count.
- * `held` tells whether a condition held in the previous round. So that it does not flap, Converged then ends only when two rounds
- * agree, and Finalizing only when finality falls further behind.
+ * `held` tells whether a condition held in the previous round. So that it does not flap, Converged then ends only when
+ * two rounds agree, and Finalizing only when finality falls further behind.
  */
 export function networkConditions(
   all: NetworkAnswers,
@@ -146,14 +155,20 @@ export function networkConditions(
   ]
 }
 
-/** Returns the state of `Ready` when all other conditions hold. If one does not, `Ready` takes the state of the first such condition. */
+/**
+ * Returns the state of `Ready` when all other conditions hold. If one does not, `Ready` takes the state of the first
+ * such condition.
+ */
 export const healthy = ({ checkpointInterval }: ChainTerms): ConditionState => ({
   holds: true,
   code: 'Healthy',
   reason: `all nodes are ready, on one chain that grows${checkpointInterval === null ? '' : ' and is finalized'}`,
 })
 
-/** Returns the milliseconds since the newest head was made, by the clocks of the nodes. `at` is the time at which each answer came. */
+/**
+ * Returns the milliseconds since the newest head was made, by the clocks of the nodes. `at` is the time at which each
+ * answer came.
+ */
 export function headAge(answers: readonly { readonly status: NodeStatus; readonly at: number }[], now: number): number {
   const ages = answers.map(({ status, at }) => {
     const age = status.now - status.head.timestamp + (now - at)

@@ -8,13 +8,16 @@ import { required } from '../../foundation/required.ts'
 
 export type HeadStatus = Pick<NodeStatus, 'name' | 'head' | 'recent' | 'storeFailure'>
 
-/** Returns the nodes whose heads count. A node that cannot store data still reports its last head, which would look like a fork. */
+/**
+ * Returns the nodes whose heads count. A node that cannot store data still reports its last head, which would look like
+ * a fork.
+ */
 export const followers = <T extends Pick<HeadStatus, 'storeFailure'>>(statuses: readonly T[]): T[] =>
   statuses.filter(({ storeFailure }) => storeFailure === undefined)
 
 /**
- * Groups the `followers` by their chain, and returns the group with the highest head first. Nodes that differ only at the tip are one group, because that is
- * normal in healthy networks.
+ * Groups the `followers` by their chain, and returns the group with the highest head first. Nodes that differ only at
+ * the tip are one group, because that is normal in healthy networks.
  */
 export function statusHeadGroups(statuses: readonly HeadStatus[]): HeadGroup[] {
   // Chains are compared once for each head, because thousands of nodes may share one.

@@ -26,7 +26,9 @@ export interface RunOutcome {
   readonly namespace: string
   readonly testnet: string
   readonly verdict: (typeof verdicts)[number]
-  /** Time from the end of the last fault until the testnet had healed; undefined when it did not, or that is not known. */
+  /**
+   * Time from the end of the last fault until the testnet had healed; undefined when it did not, or that is not known.
+   */
   readonly healMs: number | undefined
   readonly attack?: AttackFigures | undefined
 }
@@ -38,7 +40,10 @@ const gauges = Object.entries(testnetMetrics).flatMap(([name, { type }]) =>
   type === 'gauge' ? [name as GaugeName] : [],
 )
 
-/** Keeps the metrics that describe whole testnets and experiments, as the operator or the testnet supervisor sees them from outside. */
+/**
+ * Keeps the metrics that describe whole testnets and experiments, as the operator or the testnet supervisor sees them
+ * from outside.
+ */
 export class OutsideMetrics {
   readonly #metrics: Metrics
   /** Testnets with counters. */

@@ -1,5 +1,5 @@
-// Turns the state of testnets and experiments into the series of api/metrics/testnet.ts, for pods and for processes of one
-// machine. Pure.
+// Turns the state of testnets and experiments into the series of api/metrics/testnet.ts, for pods and for processes of
+// one machine. Pure.
 
 import type { TestnetMetrics } from '../../api/metrics/testnet.ts'
 import type { Branch } from '../../api/observing/branch.ts'

@@ -20,7 +20,9 @@ export const AreaContext = createContext<ScreenSize>(MIN_SCREEN)
 /** Returns the size of the nearest `Area` around the component, or else that of the window. */
 export const useArea = (): ScreenSize => use(AreaContext)
 
-/** Returns a ref for a box, and the size of that box. Until the first layout, the size is that of the enclosing area. */
+/**
+ * Returns a ref for a box, and the size of that box. Until the first layout, the size is that of the enclosing area.
+ */
 export function useMeasuredBox() {
   const ref = useRef<DOMElement>(null)
   const [size, setSize] = useState(useArea())

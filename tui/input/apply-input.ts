@@ -37,7 +37,9 @@ function keyInSmallWindow(name: string): string[] {
   return name === 'ctrl-c' || name === 'ctrl-z' ? [name] : []
 }
 
-/** Adds the first line of a paste to the open prompt. A paste never answers a question, and is ignored without a prompt. */
+/**
+ * Adds the first line of a paste to the open prompt. A paste never answers a question, and is ignored without a prompt.
+ */
 function applyPaste(state: DashboardState, text: string): DashboardState {
   const { prompt } = state
   if (prompt?.kind === 'confirm') return state

@@ -27,7 +27,9 @@ export function filterRows<T>(rows: readonly T[], filter: string, textOf: (row: 
   })
 }
 
-/** Returns the rows in order. Rows whose value is null come last in both directions, and equal rows keep their order. */
+/**
+ * Returns the rows in order. Rows whose value is null come last in both directions, and equal rows keep their order.
+ */
 export function sortRows<T>(
   rows: readonly T[],
   sortBy: (row: T) => string | number | null,

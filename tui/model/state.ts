@@ -64,7 +64,9 @@ export const newView = (kind: ViewKind, testnet = '', node = ''): OpenView => ({
 /** Returns the view that is on screen. */
 export const topOf = ({ views }: Pick<DashboardState, 'views'>): OpenView => required(views.at(-1), 'the open view')
 
-/** The view of a testnet fills its free rows with at most this many blocks, because each may cost a client a request. */
+/**
+ * The view of a testnet fills its free rows with at most this many blocks, because each may cost a client a request.
+ */
 const OVERVIEW_BLOCKS = 20
 const blocksByView: Partial<Record<ViewKind, number>> = { blocks: MAX_WATCHED_BLOCKS, testnet: OVERVIEW_BLOCKS }
 

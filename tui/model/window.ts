@@ -15,7 +15,9 @@ export const isLargeEnough = ({ columns, rows }: ScreenSize): boolean =>
 /** Returns how many rows a page key moves by. */
 export const pageRowsOf = ({ rows }: ScreenSize): number => Math.max(1, rows - 12)
 
-/** Returns how many rows of a scrolling text are visible. The header, the text's title and the footer take the others. */
+/**
+ * Returns how many rows of a scrolling text are visible. The header, the text's title and the footer take the others.
+ */
 export function textRowsOf(state: DashboardState, { rows }: ScreenSize): number {
   const headerRows = topOf(state).testnet === '' ? 1 : 2
   return rows - headerRows - 2

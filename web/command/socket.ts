@@ -12,11 +12,16 @@ export type AskCommand = CommandCalls['ask']
 export interface PageSocket {
   readonly greeting: PageGreeting
   readonly ask: AskCommand
-  /** Sets the function that gets the testnet's events. When the connection ends, it gets an event of the kind `lost`. */
+  /**
+   * Sets the function that gets the testnet's events. When the connection ends, it gets an event of the kind `lost`.
+   */
   listen(onEvent: (event: FeedEvent) => void): void
 }
 
-/** Connects to the command. `fragment` is the token, or TOKEN/KEY for a linked testnet. It rejects when the command refuses the token, or does not run. */
+/**
+ * Connects to the command. `fragment` is the token, or TOKEN/KEY for a linked testnet. It rejects when the command
+ * refuses the token, or does not run.
+ */
 export function openSocket(fragment: string): Promise<PageSocket> {
   const [token = '', ...key] = fragment.split('/')
   return new Promise((resolve, reject) => {

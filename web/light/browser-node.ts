@@ -1,5 +1,5 @@
-// The light node in the browser. It joins the ledger of node/light and the syncer that every node has, and gives them a browser's
-// connections (sources.ts) and IndexedDB.
+// The light node in the browser. It joins the ledger of node/light and the syncer that every node has, and gives them a
+// browser's connections (sources.ts) and IndexedDB.
 import type { Genesis } from '../../api/configs/node-config.ts'
 import { genesisBlock } from '../../node/chain/index.ts'
 import { FullPeers } from '../../node/light/full-peers.ts'
@@ -22,7 +22,10 @@ export class BrowserNode implements WorkerEnd {
   readonly #peers: FullPeers
   readonly #restoredHeight: number
 
-  /** Starts the node from what IndexedDB has stored. `onError` gets bugs and later failures of the store. @throws StoreError */
+  /**
+   * Starts the node from what IndexedDB has stored. `onError` gets bugs and later failures of the store.
+   * @throws StoreError
+   */
   static async open(genesis: Genesis, page: PageEnd, onError: (error: unknown) => void): Promise<BrowserNode> {
     const { hash } = genesisBlock(genesis).record
     const store = await Store.open(await claimDatabase(hash), hash, onError)

@@ -47,7 +47,8 @@ export class NodeConnections {
       }
       return { frames }
     } catch (error) {
-      // `instanceof` would not work, because the error may come from the bundle that dials, which has its own copy of the class.
+      // `instanceof` would not work, because the error may come from the bundle that dials, which has its own copy of
+      // the class.
       const { name, code, message } = error as RequestFailed
       return { code: name === 'RequestFailed' ? code : 'closed', message }
     }

@@ -31,7 +31,10 @@ export class LightHandle {
     this.#node = connectRpc(webWorkerChannel(worker), page)
   }
 
-  /** Resolves with the proven item. It resolves with undefined if there is no proof, as when the light node does not run. */
+  /**
+   * Resolves with the proven item. It resolves with undefined if there is no proof, as when the light node does
+   * not run.
+   */
   prove(query: string | number): Promise<LookupItem | undefined> {
     return this.#node.call
       .prove(query)

@@ -5,7 +5,10 @@ import type { LightLedger } from '../../node/light/light-ledger.ts'
 import { readHeader } from '../../node/observe/block-view.ts'
 import type { LookupItem } from '../model/lookup.ts'
 
-/** Returns the proven item, or undefined without a proof. A hash that is neither a block nor a transaction gives an account, perhaps an empty one. */
+/**
+ * Returns the proven item, or undefined without a proof. A hash that is neither a block nor a transaction gives an
+ * account, perhaps an empty one.
+ */
 export async function proveItem(
   ledger: LightLedger,
   peers: FullPeers,
@@ -24,7 +27,10 @@ export async function proveItem(
   }
 }
 
-/** Returns a header if the chain has accepted it. The store alone does not show that, because headers are stored before they are accepted. */
+/**
+ * Returns a header if the chain has accepted it. The store alone does not show that, because headers are stored before
+ * they are accepted.
+ */
 export async function acceptedHeader(ledger: LightLedger, hash: string): ReturnType<typeof readHeader> {
   const found = await readHeader(ledger, hash)
   return found?.view.canonical || ledger.chain.has(hash) ? found : undefined

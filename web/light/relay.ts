@@ -1,4 +1,5 @@
-// Sends requests through the command to the HTTP port of a node. This is for nodes that a browser cannot connect to (ADR 34).
+// Sends requests through the command to the HTTP port of a node. This is for nodes that a browser cannot connect to
+// (ADR 34).
 import type { BrowserConnection } from '../../node/browsers/connection.ts'
 import { RequestFailed } from '../../node/port/stack.ts'
 import { type MethodLimits, methodLimits } from '../../node/stacks/limits.ts'

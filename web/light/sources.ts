@@ -1,5 +1,5 @@
-// Chooses the full nodes that the light node follows, its "sources". The syncer uses this in the place of a network stack.
-// The connections themselves are in the page (connections.ts).
+// Chooses the full nodes that the light node follows, its "sources". The syncer uses this in the place of a network
+// stack. The connections themselves are in the page (connections.ts).
 import { type Method, type PeerInfo, RequestFailed, type RequestOptions } from '../../node/port/stack.ts'
 import type { SyncOffence } from '../../node/sync/offences.ts'
 import type { Syncer } from '../../node/syncer/syncer.ts'

@@ -1,4 +1,5 @@
-// Keeps the chains of a testnet over the last minutes, in the shapes that the charts of the report draw. This file is pure.
+// Keeps the chains of a testnet over the last minutes, in the shapes that the charts of the report draw. This file
+// is pure.
 import type { Branch } from '../../api/observing/branch.ts'
 import type { BranchSample } from '../../chaos/model/chain/branch-history.ts'
 import { branchByNode } from '../../chaos/model/chain/branches.ts'

@@ -1,10 +1,16 @@
-// Decides how the drawing of the network shows the partitions that are in force, whether links still cross them or not. This file is pure.
+// Decides how the drawing of the network shows the partitions that are in force, whether links still cross them or not.
+// This file is pure.
 import { MAX_SHOWN_SIDES, type WatchedFault } from '../../sdk/watch/picture.ts'
 
 export interface CutInForce {
-  /** Returns whether a partition has the two nodes on different sides. Sides may overlap, and need not contain all nodes. */
+  /**
+   * Returns whether a partition has the two nodes on different sides. Sides may overlap, and need not contain
+   * all nodes.
+   */
   readonly areSeparated: (a: string, b: string) => boolean
-  /** This has the title of each node's side. It is set only for a single partition with few sides that do not overlap. */
+  /**
+   * This has the title of each node's side. It is set only for a single partition with few sides that do not overlap.
+   */
   readonly sides: ReadonlyMap<string, string> | undefined
 }
 

@@ -1,5 +1,5 @@
-// Decides whether finality stands still. The page does not know how often a chain finalizes, so it goes by the "steps" that it has
-// seen: the times between two changes of the finalized height. This file is pure.
+// Decides whether finality stands still. The page does not know how often a chain finalizes, so it goes by the "steps"
+// that it has seen: the times between two changes of the finalized height. This file is pure.
 import { median } from '../../foundation/math/statistics.ts'
 import type { ConditionRow } from '../../sdk/model/testnet-summary.ts'
 

@@ -50,7 +50,10 @@ export interface LookupParts {
   readonly read: (node: string, path: string) => Promise<NodeResponse>
 }
 
-/** Up to this many nodes are asked without proofs. One is not enough, because only those that were on an abandoned branch have its blocks. */
+/**
+ * Up to this many nodes are asked without proofs. One is not enough, because only those that were on an abandoned
+ * branch have its blocks.
+ */
 const MAX_ASKED = 8
 
 /**

@@ -1,12 +1,15 @@
-// The script of the HTML report. It filters the timeline, and draws only the rows around the place that the reader looks at.
-// `npm run generate` bundles it into chaos/report/html/timeline/script.ts.
+// The script of the HTML report. It filters the timeline, and draws only the rows around the place that the reader
+// looks at. `npm run generate` bundles it into chaos/report/html/timeline/script.ts.
 
 import { LEFT, RIGHT, scale, WIDTH } from '../../chaos/report/charts/scale.ts'
 import { groupOfKind, layOutRow, type TimelineData, type TimelineRow } from '../../chaos/report/html/timeline/rows.ts'
 import { printableInHtml } from '../../chaos/report/printable.ts'
 import { required } from '../../foundation/required.ts'
 
-/** This many rows are drawn on each side of the centre. They are drawn again when the reader has scrolled through half of them. */
+/**
+ * This many rows are drawn on each side of the centre. They are drawn again when the reader has scrolled through half
+ * of them.
+ */
 const AROUND = 200
 /** The reader is assumed to look at this share of the list's height, from its top. */
 const EYE = 0.4
@@ -40,7 +43,10 @@ function unpack(id: string): Promise<TimelineData> {
   return new Response(packed.pipeThrough(new DecompressionStream('gzip'))).json()
 }
 
-/** Returns the test that a row must pass. Only their checkboxes hide faults and findings, so that the reader does not lose them. */
+/**
+ * Returns the test that a row must pass. Only their checkboxes hide faults and findings, so that the reader does not
+ * lose them.
+ */
 function readFilters(): (row: TimelineRow) => boolean {
   const form = new FormData(filters)
   const groups = new Set(form.getAll('group'))
@@ -84,7 +90,9 @@ function createRow(row: TimelineRow): HTMLElement {
   return element
 }
 
-/** Draws the rows around the position, and scrolls so that its own row begins `top` pixels below the top of the list. */
+/**
+ * Draws the rows around the position, and scrolls so that its own row begins `top` pixels below the top of the list.
+ */
 function draw(position: number, top: number): void {
   centre = position
   const indexes = shown.slice(firstDrawn(), centre + AROUND)

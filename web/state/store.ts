@@ -1,4 +1,5 @@
-// Keeps the state of the page, and does all its I/O. A "picture" is the state of the whole testnet at one moment, as the command sends it.
+// Keeps the state of the page, and does all its I/O. A "picture" is the state of the whole testnet at one moment, as
+// the command sends it.
 import { type FeedEvent, PAGE_BLOCKS, type TestnetPicture } from '../../sdk/watch/picture.ts'
 import { emptyWatchState, update, type WatchState, withFocus } from '../../sdk/watch/state.ts'
 import type { PageSocket } from '../command/socket.ts'
@@ -75,7 +76,8 @@ export class PageStore {
     const { history, dashboard, light } = this.state
     if (history.length === 0) void this.#followLinks()
     this.#set({ history: withSample(history, picture) })
-    // The light node keeps its present peers, because a node that has just restarted should not spend its time on a browser.
+    // The light node keeps its present peers, because a node that has just restarted should not spend its time on
+    // a browser.
     const peers = light.kind === 'running' ? light.status.sources : []
     const ordered = picture.nodes.toSorted((a, b) => Number(peers.includes(b.name)) - Number(peers.includes(a.name)))
     const nodes = nodesToAsk(ordered, dashboard.branches)

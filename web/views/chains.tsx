@@ -1,4 +1,5 @@
-// The card with the heights and the heads over time. It is made of the same components as the charts of the HTML report.
+// The card with the heights and the heads over time. It is made of the same components as the charts of the
+// HTML report.
 import { useMemo, useRef } from 'preact/hooks'
 import { branchHistory } from '../../chaos/model/chain/branch-history.ts'
 import { Chart, FaultBands, TimeTicks, ValueTicks } from '../../chaos/report/charts/axes.ts'

@@ -6,7 +6,10 @@ import { circle, clearedPen, coloursOf } from './network-drawing.ts'
 const FLIGHT_MS = 650
 /** Further flights are not shown. A node that syncs would start too many. */
 const MAX_FLIGHTS = 256
-/** After a frame that is this slow, the animation pauses for REST_MS. That leaves the thread to the connections of the light node. */
+/**
+ * After a frame that is this slow, the animation pauses for REST_MS. That leaves the thread to the connections of the
+ * light node.
+ */
 const SLOW_FRAME_MS = 250
 const REST_MS = 5_000
 const RING_PIXELS = 22

@@ -1,4 +1,5 @@
-// Draws regions or the sides of a cut, links and nodes on a canvas. Blocks in flight have a canvas of their own (flights.ts).
+// Draws regions or the sides of a cut, links and nodes on a canvas. Blocks in flight have a canvas of their
+// own (flights.ts).
 import type { Branch } from '../../api/observing/branch.ts'
 import { TRUNK } from '../../chaos/model/chain/branches.ts'
 import type { NetworkLayout, Spot } from '../../chaos/report/charts/network-layout.ts'
@@ -74,7 +75,10 @@ function drawRegions(pen: Pen, colour: Colours, { layout: { regions, regionRadiu
   }
 }
 
-/** If the nodes cannot be grouped by side, this draws a line between each two that are separated. Only nodes whose links are shown count. */
+/**
+ * If the nodes cannot be grouped by side, this draws a line between each two that are separated. Only nodes whose links
+ * are shown count.
+ */
 function drawCut(pen: Pen, colour: Colours, { layout, links, cut }: NetworkScene): void {
   if (!cut || cut.sides) return
   const names = [...links.keys()]
@@ -132,7 +136,10 @@ function drawNodes(pen: Pen, colour: Colours, { layout: { nodes, nodeRadius }, b
   }
 }
 
-/** Traces a disc, a square or a diamond, depending on the colour, so that nodes without room for a name differ by more than colour. */
+/**
+ * Traces a disc, a square or a diamond, depending on the colour, so that nodes without room for a name differ by more
+ * than colour.
+ */
 function outline(pen: Pen, spot: Spot, radius: number, colour: number): void {
   if (colour % 3 === 0) {
     circle(pen, spot, radius)

@@ -1,4 +1,5 @@
-// The card that appears during a halt or a partition. It shows the voting power of each side, and what the nodes wait for.
+// The card that appears during a halt or a partition. It shows the voting power of each side, and what the nodes
+// wait for.
 import { age, percentText } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import type { ChainProgress, CutSide } from '../../sdk/watch/picture.ts'

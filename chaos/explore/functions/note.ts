@@ -35,7 +35,10 @@ export function noteCode(
   state.coverage = coverageOfAll([state, record])
 }
 
-/** Returns the kinds that were left out, with the reasons. Only a run shows whether Trellis can see inside the client, as a hold needs. */
+/**
+ * Returns the kinds that were left out, with the reasons. Only a run shows whether Trellis can see inside the client,
+ * as a hold needs.
+ */
 export function notDrawnOf(
   { notDrawn, coverage, corpus = [] }: SearchState,
   kinds: readonly SearchKind[],

@@ -1,5 +1,5 @@
-// The runs in which a search holds and crashes nodes at the functions that it has seen run. Each takes the testnet of a run of the corpus,
-// and repeats those of its stages that reached the most new code (ADR 32).
+// The runs in which a search holds and crashes nodes at the functions that it has seen run. Each takes the testnet of a
+// run of the corpus, and repeats those of its stages that reached the most new code (ADR 32).
 
 import type { SearchKind } from '../../../api/results/search.ts'
 import { milliseconds } from '../../../api/values/units.ts'

@@ -1,5 +1,5 @@
-// The runs of a search that are about the life of a chain (ADR 32). The first run of each theme has the scenes that a person would try
-// first. Later ones combine the same parts by chance.
+// The runs of a search that are about the life of a chain (ADR 32). The first run of each theme has the scenes that a
+// person would try first. Later ones combine the same parts by chance.
 
 import type { LifeThemeName, SearchKind } from '../../../api/results/search.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'

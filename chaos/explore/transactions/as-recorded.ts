@@ -1,4 +1,5 @@
-// Replaces what chance has decided during a failed run by what the run has recorded, so that its files do the same again.
+// Replaces what chance has decided during a failed run by what the run has recorded, so that its files do the
+// same again.
 
 import type { Verdict } from '../../../api/results/verdict.ts'
 import { milliseconds } from '../../../api/values/units.ts'
@@ -81,8 +82,8 @@ export function cluesOf({ candidate, record, verdict }: TrialRun): DraftClues | 
 }
 
 /**
- * Returns the run with a candidate in which each fault that sends drafts lists those that it has sent, and ends soon after the
- * failure. Returns the run as it is if it has no such fault, or if the result could not run.
+ * Returns the run with a candidate in which each fault that sends drafts lists those that it has sent, and ends soon
+ * after the failure. Returns the run as it is if it has no such fault, or if the result could not run.
  */
 export function asRecorded(executor: { readonly check: CandidateCheck }, run: TrialRun): TrialRun {
   const { candidate, record, verdict } = run
@@ -142,7 +143,9 @@ function lastingForAll(list: WrittenFault, marginMs: number): WrittenFault {
   return list.duration && endMs > writtenMs(list.duration) ? { ...list, duration: tenthsText(endMs) } : list
 }
 
-/** Returns the labels of as many drafts as a file has room for: the suspects, the newest, and all that these refer to. */
+/**
+ * Returns the labels of as many drafts as a file has room for: the suspects, the newest, and all that these refer to.
+ */
 function labelsThatFit(run: TrialRun): Labels {
   const { suspects = [], succeeded = [] } = cluesOf(run) ?? {}
   const drafts = draftsIn(run.candidate)

@@ -1,4 +1,5 @@
-// Changes drafts so that they refer to fewer others, which can then go. Without that, one draft with a long list keeps all that it names.
+// Changes drafts so that they refer to fewer others, which can then go. Without that, one draft with a long list keeps
+// all that it names.
 
 import { labelsNeededBy, replacePlaceholders } from '../../../api/workload/draft-placeholders.ts'
 import type { DraftValue } from '../../../api/workload/generator.ts'
@@ -16,7 +17,10 @@ export interface ChangedList {
   readonly drafts: readonly WrittenDraft[]
 }
 
-/** Returns the lists in which one draft has fewer entries or names, or in which one draft or account stands in for another. Each is shorter than the given one. */
+/**
+ * Returns the lists in which one draft has fewer entries or names, or in which one draft or account stands in for
+ * another. Each is shorter than the given one.
+ */
 export function withFewerObjects(drafts: readonly WrittenDraft[]): ChangedList[] {
   if (drafts.length > MOST_DRAFTS) return []
   return drafts.flatMap((draft, index) => [
@@ -103,8 +107,9 @@ function withSwappedAccounts(draft: WrittenDraft, one: number, other: number): W
 }
 
 /**
- * A draft about an object that names another account may hand the object over. If its sender and a later user of the object swap places
- * in the drafts before it, that user owns the object from the start. All drafts with the type of the handover can then go.
+ * A draft about an object that names another account may hand the object over. If its sender and a later user of the
+ * object swap places in the drafts before it, that user owns the object from the start. All drafts with the type of the
+ * handover can then go.
  */
 function withoutHandover(drafts: readonly WrittenDraft[], handover: WrittenDraft): ChangedList[] {
   const { from: old, type } = handover

@@ -54,8 +54,8 @@ export function inAHurry(candidate: Candidate, pauseMs: number): Candidate {
 }
 
 /**
- * Returns the candidate, which has one stage and one list, with a jump of the time after its last draft. What the drafts have scheduled is
- * then due at once, so that no try has to wait for it.
+ * Returns the candidate, which has one stage and one list, with a jump of the time after its last draft. What the
+ * drafts have scheduled is then due at once, so that no try has to wait for it.
  */
 export function withJumpAtEnd(candidate: Candidate, pauseMs: number): Candidate {
   const atMs = 2 * pauseMs + lastDraftMs(draftsIn(candidate))

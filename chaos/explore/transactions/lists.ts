@@ -88,7 +88,10 @@ export function withScaledDrafts(fault: WrittenFault, scale: number): WrittenFau
   return isList(fault) ? withList(fault, drafts) : fault
 }
 
-/** Returns the candidate with one stage, in which its lists are joined into a steady one. Of the other faults only those with these names stay. */
+/**
+ * Returns the candidate with one stage, in which its lists are joined into a steady one. Of the other faults only those
+ * with these names stay.
+ */
 export function inOneStage(candidate: Candidate, names: readonly string[] = []): Candidate {
   const drafts: WrittenDraft[] = []
   const others: WrittenFault[] = []
@@ -123,8 +126,9 @@ export function withPausesBefore(candidate: Candidate, labels: Labels, pauseMs: 
 }
 
 /**
- * Returns the candidate with no pause longer than `pauseMs` between the drafts and the faults of a stage. Their order stays, and so does the
- * time after the very last draft, in which the failure may come. A stage whose faults wait or repeat has no known order, and stays as it is.
+ * Returns the candidate with no pause longer than `pauseMs` between the drafts and the faults of a stage. Their order
+ * stays, and so does the time after the very last draft, in which the failure may come. A stage whose faults wait or
+ * repeat has no known order, and stays as it is.
  */
 export function withShortPauses(candidate: Candidate, pauseMs: number): Candidate {
   const stages = stagesIn(candidate)

@@ -15,8 +15,8 @@ const NAME_FIELD = /(?:^|_)(name|code|key|symbol|handle|slug)s?$/
 const MOST_MAKERS = 2
 
 /**
- * Returns the name that a value is in this field, if it is one. The name begins with its kind, so `spring` gives `code spring` both in
- * `code` and in `voucher_codes`.
+ * Returns the name that a value is in this field, if it is one. The name begins with its kind, so `spring` gives
+ * `code spring` both in `code` and in `voucher_codes`.
  */
 function nameAt(field: string, value: DraftValue): string | undefined {
   const [, kind] = NAME_FIELD.exec(field) ?? []
@@ -59,8 +59,8 @@ interface UsedName {
 }
 
 /**
- * Returns by label the names that each draft uses and others have made. This is a guess: the type of the first transaction that has a
- * name is taken to make it. Queries, simulations and the `failed` transactions make none.
+ * Returns by label the names that each draft uses and others have made. This is a guess: the type of the first
+ * transaction that has a name is taken to make it. Queries, simulations and the `failed` transactions make none.
  */
 export function usedNames(drafts: readonly WrittenDraft[], failed: Labels = new Set()): Map<number, UsedName[]> {
   const makers = new Map<string, WrittenDraft[]>()

@@ -1,5 +1,5 @@
-// The experiments with shorter lists of transactions that shrinking tries (ADR 32). Each try takes a new testnet, so the guesses
-// that the failed run suggests come first, and a bisection follows.
+// The experiments with shorter lists of transactions that shrinking tries (ADR 32). Each try takes a new testnet, so
+// the guesses that the failed run suggests come first, and a bisection follows.
 
 import { isProducer } from '../../../api/testnet/roles.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
@@ -113,7 +113,8 @@ export function* guessedLists(
   const likely = suspects.isDisjointFrom(succeeded) ? suspects : suspects.intersection(succeeded)
   // With one of them in each block, the next failure names the right one.
   const apart = likely.size > 1 && likely.size <= MOST_APART ? likely : NONE
-  // A draft may need another one without referring to it, as a withdrawal needs a deposit. Both then name the same object.
+  // A draft may need another one without referring to it, as a withdrawal needs a deposit. Both then name the
+  // same object.
   const related = references.withDependent(withSameNames(drafts, references.withNeeded(likely)))
   const senders = new Set(drafts.flatMap(({ label, from }) => (likely.has(label) ? [from] : [])))
   const ofSenders = new Set(drafts.flatMap(({ label, from }) => (senders.has(from) ? label : [])))
@@ -150,7 +151,10 @@ export function* guessedLists(
   yield* keeping('the successes', effective)
 }
 
-/** Returns the names of the faults that change the time, and of the last fault that ended a failed node. A process knows nothing of earlier ones. */
+/**
+ * Returns the names of the faults that change the time, and of the last fault that ended a failed node. A process knows
+ * nothing of earlier ones.
+ */
 function likelyFaults({ faults }: CheckedCandidate, nodes: readonly string[]): string[] {
   const ending = faults.filter(
     ({ traits, targets }) => endsProcess(traits) && targets.some(node => nodes.includes(node)),
@@ -207,8 +211,9 @@ export function* shorterLists(
     }),
   )
   const parts = singleParts(drafts, refusedSteps, failed)
-  // The gain is the number of drafts that go, weighted by the chance that the needed ones stay. Suspects show that by themselves.
-  // Without one, each needed draft stays with a chance in proportion to `left.size`, so that is a factor once for each of them.
+  // The gain is the number of drafts that go, weighted by the chance that the needed ones stay. Suspects show that by
+  // themselves. Without one, each needed draft stays with a chance in proportion to `left.size`, so that is a factor
+  // once for each of them.
   const gainOf = ({ left }: ShorterList): number =>
     (drafts.length - left.size) * (suspects.length > 0 ? 1 : left.size ** USUALLY_NEEDED)
   const others = [...removals(drafts, references), ...changes].sort((a, b) => gainOf(b) - gainOf(a))
@@ -265,7 +270,8 @@ function singleParts(drafts: readonly WrittenDraft[], refusedSteps: readonly str
 
 /**
  * Returns what is left without a type or a range of drafts and all that refer to them. A range has drafts
- * of one depth, so that the drafts about one object go together (Misherghi and Su, "Hierarchical Delta Debugging", 2006).
+ * of one depth, so that the drafts about one object go together (Misherghi and Su, "Hierarchical Delta
+ * Debugging", 2006).
  */
 function removals(drafts: readonly WrittenDraft[], references: References): ShorterList[] {
   const types = [...Map.groupBy(drafts, ({ type }) => type)].map(([type, own]) => ({
@@ -302,9 +308,9 @@ interface LabelRange {
 const ALL_LABELS = 2 ** 30
 
 /**
- * Returns the whole of the labels, the halves, the quarters, and so on down to single ones. The ranges lie on a fixed grid, so a range
- * that was needed keeps its name, and is not tried again when the list has become shorter. Neither is a half that has all the labels
- * that are left of its whole.
+ * Returns the whole of the labels, the halves, the quarters, and so on down to single ones. The ranges lie on a fixed
+ * grid, so a range that was needed keeps its name, and is not tried again when the list has become shorter. Neither is
+ * a half that has all the labels that are left of its whole.
  */
 function labelRanges(all: readonly number[]): LabelRange[] {
   const whole = { from: 0, to: ALL_LABELS, labels: all }

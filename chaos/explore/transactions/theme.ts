@@ -1,4 +1,5 @@
-// The runs of a search that are about generated transactions, and the transactions that come beside the faults of others (ADR 32).
+// The runs of a search that are about generated transactions, and the transactions that come beside the faults of
+// others (ADR 32).
 
 import type { SearchKind } from '../../../api/results/search.ts'
 import { milliseconds } from '../../../api/values/units.ts'

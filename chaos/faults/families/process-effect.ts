@@ -67,7 +67,9 @@ function turnsText(hits: readonly Hit[]): string {
 
 const isBefore = ({ node, at }: NodeExit, hit: Hit): boolean => node === hit.node && at <= hit.at
 
-/** Returns the head with which a node came back from a wipe, if it answered before a peer could have sent it a block. */
+/**
+ * Returns the head with which a node came back from a wipe, if it answered before a peer could have sent it a block.
+ */
 function headAfterWipe(history: RunHistory, { node, at }: Hit): BlockRef | undefined {
   const start = history.events('start').find(each => each.node === node && each.event.at > at)?.event
   const next = timelineOf(history, node).processes.find(({ startedAt }) => startedAt > at)

@@ -93,7 +93,10 @@ export function holdDown(
 /** Shrinking tries a plain kill in place of a fault that ends a process in another way. */
 export const plainKill: SimplerFault = ['kill', { kill: {} }]
 
-/** Returns the effect of a kill that changes files. `name` and `how` describe the change, and `figure` names the count of its bytes. */
+/**
+ * Returns the effect of a kill that changes files. `name` and `how` describe the change, and `figure` names the count
+ * of its bytes.
+ */
 export function lostDataEffect(
   history: RunHistory,
   window: Window,

@@ -15,8 +15,8 @@ import { countBytes, holdLinks, notCounted } from '../families/links.ts'
 import type { FaultType } from '../fault-type.ts'
 
 /**
- * A delay of at least VISIBLE_MS must slow half of the blocks by at least VISIBLE_SHARE of it. Smaller delays are lost in
- * other variation, and a single block can seem faster than it was when the event that dates it is missing.
+ * A delay of at least VISIBLE_MS must slow half of the blocks by at least VISIBLE_SHARE of it. Smaller delays are lost
+ * in other variation, and a single block can seem faster than it was when the event that dates it is missing.
  */
 const VISIBLE_MS = 100
 const VISIBLE_SHARE = 0.5

@@ -94,7 +94,8 @@ export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { rea
   withPrograms: withBuildPrograms,
   act: (compiled, run) => {
     const { action } = compiled.fault
-    // The previous release may be unable to start on the data of the next one, so the end of the run does not undo that change.
+    // The previous release may be unable to start on the data of the next one, so the end of the run does not undo
+    // that change.
     const keep = action.keep || (action.release !== undefined && isLasting(compiled))
     return holdProcesses(compiled, run, {
       inject: (node, until) =>

@@ -1,4 +1,5 @@
-// A jump took effect when every node that answered after it had the new time, and the chain's next blocks have that time too.
+// A jump took effect when every node that answered after it had the new time, and the chain's next blocks have that
+// time too.
 
 import { aheadMsAt, type TimeJump } from '../../../api/control/time-jumps.ts'
 import { age } from '../../../foundation/text/format.ts'

@@ -10,7 +10,9 @@ export type TimeJumpAction = { readonly kind: 'timeJump'; readonly byMs?: number
 type Chain = Pick<TestnetFacts, 'calendar' | 'blockIntervalMs'>
 
 const SECOND_MS = 1_000
-/** A jump to a boundary leaves this much time before it, in which the fault ends and the next one aims at the boundary. */
+/**
+ * A jump to a boundary leaves this much time before it, in which the fault ends and the next one aims at the boundary.
+ */
 const LEAD = { blocks: 6, plusMs: 2_000 }
 /** A block may have the time of the one before it, so a jump past a wait goes this many block intervals further. */
 const MARGIN_BLOCKS = 2
@@ -26,7 +28,10 @@ export function whyNoDestination(name: string, { calendar = [] }: Chain): string
   return noEntryText(name, names, 'declare it in `spec.chain.calendar`, or write a time such as `by: 21d`')
 }
 
-/** Returns the milliseconds of a jump from this time of the chain; undefined when its destination is a fork that is not ahead. */
+/**
+ * Returns the milliseconds of a jump from this time of the chain; undefined when its destination is a fork that is
+ * not ahead.
+ */
 export function jumpLengthMs({ byMs, to }: TimeJumpAction, chain: Chain, chainTime: number): number | undefined {
   const entry = chain.calendar?.find(({ name }) => name === to)
   if (!entry) return byMs && Math.round(byMs)

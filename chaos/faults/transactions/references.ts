@@ -38,7 +38,10 @@ export class References {
     return this.labels.difference(this.withDependent(new Set(this.#neededBy.keys()).difference(this.labels)))
   }
 
-  /** Returns the labels by their depth: first those that refer to no draft, then those that refer only to these, and so on. */
+  /**
+   * Returns the labels by their depth: first those that refer to no draft, then those that refer only to these, and
+   * so on.
+   */
   get levels(): number[][] {
     const depths = new Map<number, number>()
     for (const [label, needed] of this.#needs)

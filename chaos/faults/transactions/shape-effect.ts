@@ -22,7 +22,10 @@ const countIn = (times: readonly number[], { from, to }: TimeSpan): number =>
 
 const sendsOf = ({ operations = [] }: RunRecord) => operations.filter(operation => operation.kind === 'send')
 
-/** A burst counts if the nodes accepted at least twice the usual rate of transfers in it, and got none in the pause after it. */
+/**
+ * A burst counts if the nodes accepted at least twice the usual rate of transfers in it, and got none in the pause
+ * after it.
+ */
 function burstsEffect({ record }: RunHistory, { from, to }: Window): ShapeEffect {
   const periodMs = burstPeriodMs(record.testnet.blockIntervalMs)
   const burstMs = periodMs / BURST_FACTOR

@@ -1,5 +1,6 @@
-// Runs the twins of a fault around its partition: starts them, waits until they follow the chain, and ends them afterwards.
-// Each twin knows when it has to end, so none outlives its fault when the runner is gone (runtime/dormant.ts).
+// Runs the twins of a fault around its partition: starts them, waits until they follow the chain, and ends them
+// afterwards. Each twin knows when it has to end, so none outlives its fault when the runner is
+// gone (runtime/dormant.ts).
 
 import { pause } from '../../../foundation/async/pause.ts'
 import { required } from '../../../foundation/required.ts'

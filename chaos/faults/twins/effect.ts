@@ -20,7 +20,10 @@ export function proofsAgainst({ events, nodeOf, rounds }: RunHistory, name: stri
     .sort((a, b) => a.event.at - b.event.at)
 }
 
-/** Counts the blocks that a side made while it was cut off, and those of them that the validator's key proposed or signed. */
+/**
+ * Counts the blocks that a side made while it was cut off, and those of them that the validator's key proposed
+ * or signed.
+ */
 function workOn(history: RunHistory, { from, to }: Window, side: readonly string[], name: string) {
   const { events, blocks, nodeOf } = history
   const made = new Set<string>()

@@ -1,4 +1,5 @@
-// Runs an upgrade: finds its height, waits for the first halt, and then gives each target its next release when it has halted.
+// Runs an upgrade: finds its height, waits for the first halt, and then gives each target its next release when it
+// has halted.
 
 import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
@@ -92,7 +93,10 @@ function deadlineOf({ fault }: Upgrade, { compiled: all, testnet }: LiveTestnet,
   return at + delayMs + haltWithinMs(fault.action, testnet, endOf(all))
 }
 
-/** Waits until one of the nodes has halted. Resolves with the reason when one has passed the height instead, or the time is over. */
+/**
+ * Waits until one of the nodes has halted. Resolves with the reason when one has passed the height instead, or the time
+ * is over.
+ */
 async function whyNoHalt(compiled: Upgrade, net: LiveTestnet, nodes: readonly string[]): Promise<string | undefined> {
   const { sampler, testnet, signal } = net
   const start = startOf(net, compiled.fault.name)

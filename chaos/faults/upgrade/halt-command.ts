@@ -13,7 +13,10 @@ import { leadingView } from './proposal.ts'
  */
 const LEAD = { blocks: 10, ms: 10_000 }
 
-/** Runs the command in the validator with the highest head, and records the height. Resolves with the reason if it has failed. */
+/**
+ * Runs the command in the validator with the highest head, and records the height. Resolves with the reason if it
+ * has failed.
+ */
 export async function runHaltCommand(
   net: LiveTestnet,
   command: readonly string[],

@@ -1,4 +1,5 @@
-// Takes the plan of an upgrade through the governance of the chain. The sidecars know how (clients/sidecar/governance.ts).
+// Takes the plan of an upgrade through the governance of the chain. The sidecars know
+// how (clients/sidecar/governance.ts).
 
 import pLimit from 'p-limit'
 import { type ProposalState, REFUSED_FOR_NOW, type SentProposal } from '../../../api/control/governance.ts'

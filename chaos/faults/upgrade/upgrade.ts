@@ -1,4 +1,5 @@
-// `upgrade` demands that its targets halt at a height, and gives each its next release when it has (docs/guides/upgrades.md).
+// `upgrade` demands that its targets halt at a height, and gives each its next release when it
+// has (docs/guides/upgrades.md).
 
 import { z } from 'zod'
 import { planName, proposalVote } from '../../../api/control/governance.ts'

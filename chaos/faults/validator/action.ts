@@ -57,6 +57,9 @@ export function takesEffectMs({ calendar = [], blockIntervalMs }: Pace, change: 
   return CHANGE_PERIODS * Math.max(0, ...periods.filter(ms => CHANGE_PERIODS * ms <= LONGEST_OBSERVE_MS))
 }
 
-/** Returns how long the set may take to show the change, in milliseconds. Other faults, which take `faultsMs`, may stop the chain. */
+/**
+ * Returns how long the set may take to show the change, in milliseconds. Other faults, which take `faultsMs`, may stop
+ * the chain.
+ */
 export const changeWithinMs = ({ change, withinMs }: ValidatorAction, pace: Pace, faultsMs: number): number =>
   withinMs ?? usualWaitMs(pace) + faultsMs + takesEffectMs(pace, change)

@@ -1,4 +1,5 @@
-// Takes a node out of a set whose removed members cannot run on, as in Raft: it is killed, removed, and started again as a new node.
+// Takes a node out of a set whose removed members cannot run on, as in Raft: it is killed, removed, and started again
+// as a new node.
 
 import type { ChangeRequest } from '../../../api/experiment/validator-changes.ts'
 import { pause } from '../../../foundation/async/pause.ts'

@@ -28,7 +28,10 @@ interface WeightChange {
   readonly now: number
 }
 
-/** Returns whether the change has happened. A chain may round a weight or add rewards, so it need only be nearer to the new one than to the old. */
+/**
+ * Returns whether the change has happened. A chain may round a weight or add rewards, so it need only be nearer to the
+ * new one than to the old.
+ */
 export function showsChange(change: ValidatorChange, { before, asked, now }: WeightChange): boolean {
   if (change === 'leave') return before > 0 && now === 0
   if (change !== 'weight') return before === 0 && now > 0

@@ -1,4 +1,5 @@
-// `validator` makes its targets join the validator set, leave it, change their weight or return from jail (docs/guides/validators.md).
+// `validator` makes its targets join the validator set, leave it, change their weight or return from
+// jail (docs/guides/validators.md).
 
 import { z } from 'zod'
 import { MAX_WEIGHT, validatorChange } from '../../../api/experiment/validator-changes.ts'

@@ -42,8 +42,8 @@ export interface MeasuredInterval {
 }
 
 /**
- * Measures the interval by when the rounds show new heads, from the first round with one head on. The times in the blocks play no part,
- * because they may mean anything. Returns undefined before the second new head.
+ * Measures the interval by when the rounds show new heads, from the first round with one head on. The times in the
+ * blocks play no part, because they may mean anything. Returns undefined before the second new head.
  */
 export function measureInterval(
   rounds: readonly SampleRound[],
@@ -78,7 +78,10 @@ export function measureInterval(
 export const isFarFrom = ({ meanMs }: MeasuredInterval, declaredMs: number): boolean =>
   Math.max(meanMs / declaredMs, declaredMs / meanMs) > TOLERATED_FACTOR
 
-/** Returns how the chain contradicts the declared interval, with the fix; undefined when it does not, or chance explains it. */
+/**
+ * Returns how the chain contradicts the declared interval, with the fix; undefined when it does not, or chance
+ * explains it.
+ */
 export function contradictionOf(measured: MeasuredInterval, declaredMs: number): string | undefined {
   const { meanMs, error, blocks, waits, mayBeLottery } = measured
   if (!isFarFrom(measured, declaredMs) || waits < LEAST_WAITS) return undefined
@@ -99,7 +102,10 @@ export const longestIntervalMs = (
   steadyMs: number,
 ): number => (blockIntervalFrom === 'measurement' ? Math.max(blockIntervalMs, steadyMs / LEAST_WAITS) : blockIntervalMs)
 
-/** Returns the upper end of what a measured interval may be, which is three standard errors above it. Other intervals are exact. */
+/**
+ * Returns the upper end of what a measured interval may be, which is three standard errors above it. Other intervals
+ * are exact.
+ */
 export const longestMeasuredMs = ({
   blockIntervalMs,
   blockIntervalError = 0,
@@ -109,7 +115,10 @@ export const longestMeasuredMs = ({
 /** At least one node reports at least one block sooner than this after it was made, even on a busy machine. */
 const OLD_TIME_MS = 4_000
 
-/** Returns the age of the youngest block that a node reported, by the time in its header, if that is too old for a new block. */
+/**
+ * Returns the age of the youngest block that a node reported, by the time in its header, if that is too old for a
+ * new block.
+ */
 export function blockTimeLagMs({ events, testnet }: RunRecord): number | undefined {
   const ages = events.flatMap(({ event }) => (event.kind === 'block' ? event.delayMs : []))
   const least = ages.reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY)

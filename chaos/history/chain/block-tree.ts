@@ -40,7 +40,9 @@ export const blockTreeOf = oncePerHistory(history => {
   const add = (hash: string, height: number): TreeBlock =>
     byHash.getOrInsertComputed(hashKey(hash), key => (height > 0 ? leaf(height, read.get(key)) : genesis))
   const find = (hash: string): TreeBlock | undefined => byHash.get(hashKey(hash))
-  /** Like `find`, for a block that the workload has read or that has a recorded parent. It throws for an unknown hash. */
+  /**
+   * Like `find`, for a block that the workload has read or that has a recorded parent. It throws for an unknown hash.
+   */
   const get = (hash: string): TreeBlock => required(find(hash), 'block', hash)
   for (const { hash, height } of read.values()) add(hash, height)
   for (const [hash, height] of history.blocks.heights) add(hash, height)

@@ -148,15 +148,15 @@ function lastSeenBelow(views: readonly Sighting[], height: number, until: number
 }
 
 /**
- * Returns the time after which a block was certainly made. A client may show a block only seconds after it has voted for the next
- * one, so the time in the header counts where that is earlier.
+ * Returns the time after which a block was certainly made. A client may show a block only seconds after it has voted
+ * for the next one, so the time in the header counts where that is earlier.
  */
 export const madeAfter = (block: BlockFacts | undefined): number =>
   block ? Math.min(block.notBefore, block.stampedAt) : Number.NEGATIVE_INFINITY
 
 /**
- * Returns the time after which a block was proposed and voted for. With instant finality that is after its parent was made, because
- * a block appears only when its votes are complete.
+ * Returns the time after which a block was proposed and voted for. With instant finality that is after its parent was
+ * made, because a block appears only when its votes are complete.
  */
 export function proposedAfter({ blocks, record }: Pick<SeenChain, 'blocks' | 'record'>, block: BlockFacts): number {
   return record.testnet.finality === 'instant' ? madeAfter(blocks.known.get(block.parent)) : block.notBefore
@@ -221,7 +221,10 @@ export function recordedHeights(chain: ReadonlyMap<number, string>): (height: nu
   return height => lowest !== undefined && height <= highest && height >= lowest
 }
 
-/** Returns the time from each block of the final chain in a span back to its parent. With `whole`, the parent must be in the span too. */
+/**
+ * Returns the time from each block of the final chain in a span back to its parent. With `whole`, the parent must be in
+ * the span too.
+ */
 export function blockGaps(history: SeenChain, time: TimeSpan, whole?: 'whole'): number[] {
   // The estimated time of a block may lie before that of its parent. That must not make the next gap longer.
   let latest = Number.NEGATIVE_INFINITY

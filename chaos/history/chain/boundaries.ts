@@ -41,8 +41,8 @@ export const positionAt = ({ record, rounds }: Pick<RunHistory, 'record' | 'roun
 })
 
 /**
- * Returns the crossings in the order of time. A boundary in time is crossed by the first block after it. Of several boundaries of
- * one period between two rounds of samples, as in a jump of the clocks, only the last counts.
+ * Returns the crossings in the order of time. A boundary in time is crossed by the first block after it. Of several
+ * boundaries of one period between two rounds of samples, as in a jump of the clocks, only the last counts.
  */
 export const crossingsOf = oncePerHistory(({ record, rounds }): Crossing[] => {
   const { calendar } = record.testnet
@@ -106,8 +106,8 @@ export function boundaryWaitOf(history: RunHistory): BoundaryWait | undefined {
 }
 
 /**
- * Returns when the healed chain crossed the last boundary that the run has waited for; -Infinity without any. What nodes did before
- * that does not show that they work beyond it.
+ * Returns when the healed chain crossed the last boundary that the run has waited for; -Infinity without any. What
+ * nodes did before that does not show that they work beyond it.
  */
 export function lastCrossedAt(history: RunHistory): number {
   const { crossedBy = -Infinity } = boundaryWaitOf(history) ?? {}

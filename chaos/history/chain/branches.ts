@@ -18,7 +18,10 @@ export const indexRangeOf = (history: RunHistory, { node, start, end }: Query): 
 const mayBuildOn = (head: TreeBlock, block: TreeBlock): boolean =>
   block.height <= head.height && (sharedBlock(head, block) ?? block) === block
 
-/** Tells whether the node showed a chain with the block at the time of a query. Nodes without a range get the benefit of the doubt. */
+/**
+ * Tells whether the node showed a chain with the block at the time of a query. Nodes without a range get the benefit of
+ * the doubt.
+ */
 export function wasOnBranch(history: RunHistory, { node, start, end }: Query, block: TreeBlock): boolean {
   const { heads } = headRangesOf(history)(node, start, end)
   return heads.length === 0 || heads.some(head => mayBuildOn(head, block))

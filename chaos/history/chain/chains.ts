@@ -29,7 +29,9 @@ export function containmentTest(history: Parents, block: BlockRef): (chain: Node
   }
 }
 
-/** Returns whether one of two blocks descends from the other; undefined when the record does not reach back far enough. */
+/**
+ * Returns whether one of two blocks descends from the other; undefined when the record does not reach back far enough.
+ */
 export function areOnOneChain(history: Parents, a: BlockRef, b: BlockRef): boolean | undefined {
   const [lower, upper] = a.height <= b.height ? [a, b] : [b, a]
   const ancestor = ancestorAt(history, upper, lower.height)

@@ -1,4 +1,5 @@
-// Describes the consensus rounds that nodes report while their heads stand still, for the screens and the verdict. Pure.
+// Describes the consensus rounds that nodes report while their heads stand still, for the screens and the
+// verdict. Pure.
 import type { ConsensusRound } from '../../../api/observing/observation.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import type { RunRecord, Sample } from '../../journal/record.ts'

@@ -97,7 +97,10 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
     return latest
   })
 
-  /** Returns the highest block that may have existed at a time. On a busy machine, all sidecars can be blocks behind their clients. */
+  /**
+   * Returns the highest block that may have existed at a time. On a busy machine, all sidecars can be blocks behind
+   * their clients.
+   */
   function highestMade(seen: number, at: number): number {
     let highest = seen
     while ((earliestByHeight.get(highest + 1) ?? Infinity) <= at) highest++

@@ -15,7 +15,10 @@ export interface EmptySlot {
   readonly node: string | undefined
 }
 
-/** Returns how far a block is below another. Where epochs follow the clock, that is in slots, because heights fall behind. */
+/**
+ * Returns how far a block is below another. Where epochs follow the clock, that is in slots, because heights
+ * fall behind.
+ */
 export function distance({ record, blocks, blocksBetween }: RunHistory, upper: BlockRef, lower: BlockRef): number {
   const heights = blocksBetween(lower.height, upper.height)
   const newer = blocks.known.get(upper.hash)

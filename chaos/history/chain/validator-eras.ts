@@ -7,7 +7,9 @@ import type { Weights } from '../../model/chain/quorum.ts'
 import type { RunRound } from '../rounds.ts'
 
 export interface ValidatorEra {
-  /** The set is known to sign these heights, and may have signed others. `toHeight` is lower while it has signed none. */
+  /**
+   * The set is known to sign these heights, and may have signed others. `toHeight` is lower while it has signed none.
+   */
   readonly fromHeight: number
   readonly toHeight: number
   /**
@@ -64,7 +66,10 @@ export class EraLog {
     else old.heads.set(node, Math.min(old.heads.get(node) ?? 0, report.fromHeight - 1))
   }
 
-  /** Returns the sets by height, and only one if all are equal. A set is left out if more nodes kept the one before it at its height. */
+  /**
+   * Returns the sets by height, and only one if all are equal. A set is left out if more nodes kept the one before it
+   * at its height.
+   */
   list(): ValidatorEra[] {
     const inOrder = [...this.#reports.values()].sort(
       (a, b) => a.fromHeight - b.fromHeight || Math.sign(a.heads.size) - Math.sign(b.heads.size),
@@ -98,8 +103,8 @@ export class EraLog {
 }
 
 /**
- * Returns a function that lists the sets which rounds show, by height. The last one is the newest. It reads each round once, so the
- * rounds of a later call must begin with those of the earlier ones.
+ * Returns a function that lists the sets which rounds show, by height. The last one is the newest. It reads each round
+ * once, so the rounds of a later call must begin with those of the earlier ones.
  */
 export function eraReader(testnet: RunRecord['testnet']): (rounds: readonly RunRound[]) => ValidatorEra[] {
   const log = new EraLog(testnet)

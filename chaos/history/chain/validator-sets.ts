@@ -1,5 +1,5 @@
-// The one place to ask who the validators are, at a height or at a time. The chain's own set counts, with validators that have no node.
-// The weights of the file count only if no node has reported a set (ADR 10).
+// The one place to ask who the validators are, at a height or at a time. The chain's own set counts, with validators
+// that have no node. The weights of the file count only if no node has reported a set (ADR 10).
 
 import { highestHead, type SampleRound } from '../../model/chain/convergence.ts'
 import { votingPower, type Weights, weightsOf } from '../../model/chain/quorum.ts'

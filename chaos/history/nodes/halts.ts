@@ -21,7 +21,9 @@ export interface Halt extends TimeSpan {
   readonly restartsItself?: true
 }
 
-/** Returns the height at which a fault expects nodes to halt; undefined when it expects none, or does not know it yet. */
+/**
+ * Returns the height at which a fault expects nodes to halt; undefined when it expects none, or does not know it yet.
+ */
 export function haltHeightOf({ fault, traits }: CompiledFault<unknown>, { starts }: RunRecord): number | undefined {
   if (!traits.halt) return undefined
   return traits.halt.height ?? starts?.find(start => start.fault === fault.name)?.upgrade?.height

@@ -52,7 +52,9 @@ export function changeAt(from: number, node: string, change: NonNullable<Interru
 
 const MOVED = 'AddressChanged'
 
-/** Returns the note that a node's container has started with another address. Peers that ask for its name still find it. */
+/**
+ * Returns the note that a node's container has started with another address. Peers that ask for its name still find it.
+ */
 export function addressChangeAt(at: number, node: string, before: string, after: string): Interruption {
   const reasons = [{ at, reason: MOVED, message: `from ${before} to ${after}` }]
   return { node, from: at, to: at, isRequested: true, isRunning: true, reasons }

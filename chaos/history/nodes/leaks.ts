@@ -19,7 +19,10 @@ export const MIN_LEAK_REPETITIONS = 4
 const RISING_SHARE = 0.75
 const MAX_LEAKS = 5
 const MIB = 2 ** 20
-/** The heap of a young process grows too, but ever more slowly. So memory must gain this much in the later half of the repetitions. */
+/**
+ * The heap of a young process grows too, but ever more slowly. So memory must gain this much in the later half of
+ * the repetitions.
+ */
 const MIN_LATE_GROWTH_MIB = 16
 /**
  * A metric with one of these words in its name grows without a leak: it follows the chain, the clock or the memory of a

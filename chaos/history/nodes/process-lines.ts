@@ -13,7 +13,10 @@ import { clientStarts, timelineOf } from './timeline.ts'
 
 const askers = { experiment: 'the experiment', user: 'the user', trellis: 'Trellis' }
 
-/** Returns lines such as `12:00:41.250 UTC miner-0 got SIGTERM, and 5.0 s later ended with exit code 0 (asked by the experiment)`. */
+/**
+ * Returns lines such as `12:00:41.250 UTC miner-0 got SIGTERM, and 5.0 s later ended with exit code 0 (asked by
+ * the experiment)`.
+ */
 export function processLines(...histories: RunHistory[]): readonly string[] {
   const lines = histories
     .flatMap(processEntries)
@@ -65,7 +68,9 @@ export function clientStartText(start: ClientStart): string {
   return `has started ${began}${work.length > 0 ? `, after ${listed(work)}` : ''}${sync}${nice ? `, with nice ${nice}` : ''}${heldMs > 0 ? hold : ''}`
 }
 
-/** Returns a text such as `miner-0 crashed 1.2 s after its restart: it ended with exit code 2: panic: wrong app hash`. */
+/**
+ * Returns a text such as `miner-0 crashed 1.2 s after its restart: it ended with exit code 2: panic: wrong app hash`.
+ */
 export function crashText(history: RunHistory, { node, at, askedBy, reason, process }: NodeExit): string {
   const how = `${process ? 'its' : 'it'} ${reason}`
   if (askedBy) return `${node} failed to shut down cleanly: ${how}`

@@ -64,7 +64,10 @@ export interface NodeTimeline {
    * anything.
    */
   readonly heldThreads: readonly (TimeSpan & { readonly id: string; readonly noticedFrom: number })[]
-  /** When it may end or give up by itself: while its disk fails, after damage to its files, without a service that it needs, and while it has halted for an upgrade. */
+  /**
+   * When it may end or give up by itself: while its disk fails, after damage to its files, without a service that it
+   * needs, and while it has halted for an upgrade.
+   */
   readonly mayEnd: readonly TimeSpan[]
   /** When a fault cut one of its processes off from the others. Those may then give up and be started again. */
   readonly incomplete: readonly TimeSpan[]
@@ -228,8 +231,9 @@ function processesOf(
     // An end after the process's first answer is that process's own end. An end with its id can have started it only if
     // all processes have the same id, as in pods.
     const delayAfter = ({ to }: TimeSpan): number => Math.max(0, startedAt - to)
-    // A busy supervisor may report an end after the next process has started, but it names the process that it has ended.
-    // A new container uses the same ids again, so only the first such end counts, and only until another process has that id.
+    // A busy supervisor may report an end after the next process has started, but it names the process that it has
+    // ended. A new container uses the same ids again, so only the first such end counts, and only until another process
+    // has that id.
     const reuse = groups.slice(index).find(([answer]) => answer.status.pid === previous.status.pid)
     const reusedAt = reuse?.[0].status.startedAt ?? Infinity
     const named = ends.find(end => end.pid === previous.status.pid && end.from < reusedAt)

@@ -62,7 +62,10 @@ export const hasReached = (position: ChainPosition, { unit, at }: Boundary): boo
 export const calendarLengthMs = (unit: CalendarEntry['unit'], length: number, blockIntervalMs: number): number =>
   unit === 'blocks' ? length * blockIntervalMs : length
 
-/** Returns the milliseconds that a chain at this pace needs from the position to the boundary; negative for one behind it. */
+/**
+ * Returns the milliseconds that a chain at this pace needs from the position to the boundary; negative for one
+ * behind it.
+ */
 export const msUntil = ({ unit, at }: Boundary, position: ChainPosition, blockIntervalMs: number): number =>
   calendarLengthMs(unit, at - valueAt(unit, position), blockIntervalMs)
 

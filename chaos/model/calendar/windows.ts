@@ -1,4 +1,5 @@
-// The two windows of a calendar that a verdict reads: for how long a validator may be away, and how long blocks are kept. Pure.
+// The two windows of a calendar that a verdict reads: for how long a validator may be away, and how long blocks are
+// kept. Pure.
 
 import { RETAINED_BLOCKS, SIGNING_WINDOW } from '../../../api/testnet/calendar.ts'
 import { percentage } from '../../../api/values/units.ts'

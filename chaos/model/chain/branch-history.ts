@@ -1,4 +1,5 @@
-// The branch that each node followed at each time, and what became of it, for the charts of the report and of the page. Pure.
+// The branch that each node followed at each time, and what became of it, for the charts of the report and of the
+// page. Pure.
 import type { Branch } from '../../../api/observing/branch.ts'
 import { branchLabel, isExcluded, TRUNK } from './branches.ts'
 

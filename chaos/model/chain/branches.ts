@@ -1,5 +1,5 @@
-// Names the branches that nodes follow, for all screens and for the metric of the partition map (ADR 34). A branch has the name
-// of its first block after the fork, so observers agree without talking to each other. Pure.
+// Names the branches that nodes follow, for all screens and for the metric of the partition map (ADR 34). A branch has
+// the name of its first block after the fork, so observers agree without talking to each other. Pure.
 
 import type { Branch } from '../../../api/observing/branch.ts'
 import { shortHash } from '../../../api/values/hash.ts'
@@ -32,7 +32,10 @@ const LASTING_BLOCKS = 3
 /** Returns `branch 3fa2`, or `trunk`. */
 export const branchLabel = (name: string): string => (name === TRUNK ? name : `branch ${name}`)
 
-/** Returns the value of `trellis_testnet_node_branch`: 1 for the trunk, otherwise the name as a hexadecimal number, or a checksum of it. */
+/**
+ * Returns the value of `trellis_testnet_node_branch`: 1 for the trunk, otherwise the name as a hexadecimal number, or a
+ * checksum of it.
+ */
 export function branchNumber(name: string): number {
   if (name === TRUNK) return 1
   const digits = name.replace('~', '')

@@ -78,7 +78,9 @@ export const MAX_LAG_BLOCKS = 2
  */
 const MAX_LAG_MS = 500
 
-/** Returns the blocks by which finality advances in one step: the checkpoint interval, or half of the promised distance. */
+/**
+ * Returns the blocks by which finality advances in one step: the checkpoint interval, or half of the promised distance.
+ */
 export const checkpointBlocks = ({
   checkpointInterval,
   finalityDistance = 0,

@@ -1,4 +1,5 @@
-// The blocks that nodes have reported, as a tree whose forks are marked. chaos/model/chain/branches.ts names the branches from it. Pure.
+// The blocks that nodes have reported, as a tree whose forks are marked. chaos/model/chain/branches.ts names the
+// branches from it. Pure.
 import { required } from '../../../foundation/required.ts'
 import { heightAtDepth, type NodeChain } from './convergence.ts'
 

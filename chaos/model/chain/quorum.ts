@@ -35,7 +35,10 @@ export function hasQuorum(weight: number, total: number, testnet: Pick<TestnetFa
   return total > 0 && (exceedsQuorum(testnet) ? has > needed : has >= needed)
 }
 
-/** A validator set: positive weights by the name of the node. A validator that is no node of the testnet has its key as its name. */
+/**
+ * A validator set: positive weights by the name of the node. A validator that is no node of the testnet has its key as
+ * its name.
+ */
 export type Weights = ReadonlyMap<string, number>
 
 /** Returns the validator set that the file gives these nodes. */

@@ -1,5 +1,5 @@
-// Which nodes can reach each other, over any number of hops, at each time of a run. It follows from the topology, the faults
-// in force, and the nodes that are down (docs/how-it-works/verdicts.md).
+// Which nodes can reach each other, over any number of hops, at each time of a run. It follows from the topology, the
+// faults in force, and the nodes that are down (docs/how-it-works/verdicts.md).
 import { required } from '../../../foundation/required.ts'
 import { type CompiledFault, linkUnder } from './link-rules.ts'
 

@@ -1,5 +1,6 @@
-// The row of one node in the chart of heads. Each time that the node spent on one branch is a bar with the colour and the name of
-// that branch. The bar of an abandoned branch is hatched, and a bar is hollow while the node had no new block.
+// The row of one node in the chart of heads. Each time that the node spent on one branch is a bar with the colour and
+// the name of that branch. The bar of an abandoned branch is hatched, and a bar is hollow while the node had no
+// new block.
 
 import { type ComponentChildren, h } from 'preact'
 import { span } from '../../../foundation/text/format.ts'

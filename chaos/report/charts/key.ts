@@ -39,7 +39,10 @@ export function BranchKey({ branches, hasStall, hasCrash, hasBoundary }: BranchK
   )
 }
 
-/** Names the lines of a chart. They must be in the order in which the chart draws them, because that selects their markers. */
+/**
+ * Names the lines of a chart. They must be in the order in which the chart draws them, because that selects
+ * their markers.
+ */
 export const LineKey = ({ lines }: { lines: readonly Pick<ChartLine, 'name' | 'style'>[] }) =>
   h(
     'ul',

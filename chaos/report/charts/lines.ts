@@ -1,4 +1,5 @@
-// The lines of a chart over time. Each line has its own dashes and markers, so that lines differ by more than their colour.
+// The lines of a chart over time. Each line has its own dashes and markers, so that lines differ by more than
+// their colour.
 
 import { h } from 'preact'
 import { required } from '../../../foundation/required.ts'

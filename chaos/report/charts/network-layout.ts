@@ -1,5 +1,5 @@
-// Places the nodes of a testnet in a rectangle, one disc for each region, for the report and for the live page. A position
-// depends on neither links nor chains. All lengths are pixels.
+// Places the nodes of a testnet in a rectangle, one disc for each region, for the report and for the live page. A
+// position depends on neither links nor chains. All lengths are pixels.
 
 import { required } from '../../../foundation/required.ts'
 
@@ -30,7 +30,10 @@ const MAX_RING = 16
 /** A ring and a spiral take these shares of their region's radius. */
 const RING = 0.66
 const SPIRAL = 0.92
-/** Rings turn by this share of the step between two nodes. Upright rings would line up the nodes and links of neighbouring regions. */
+/**
+ * Rings turn by this share of the step between two nodes. Upright rings would line up the nodes and links of
+ * neighbouring regions.
+ */
 const RING_TURN = 0.125
 /** Regions that stand in one column become ellipses, which are at most this many times as wide as high. */
 const MAX_STRETCH = 1.8
@@ -85,7 +88,10 @@ function spread(values: readonly number[]): number[] {
   return values.map(value => (high - low < 1e-9 ? 0 : (value - low) / (high - low) - 0.5))
 }
 
-/** Returns the position of a node in a disc of radius 1. Few nodes form a ring, and many form Vogel's spiral, which fills a disc evenly. */
+/**
+ * Returns the position of a node in a disc of radius 1. Few nodes form a ring, and many form Vogel's spiral, which
+ * fills a disc evenly.
+ */
 function inUnitDisc(index: number, count: number): Spot {
   const [distance, angle] =
     count <= MAX_RING

@@ -21,7 +21,9 @@ export interface TimeAxis {
   readonly x: Scale
   readonly from: number
   readonly to: number
-  /** The labels count from this time. In a report it is the start of the first fault, from which the verdict counts too. */
+  /**
+   * The labels count from this time. In a report it is the start of the first fault, from which the verdict counts too.
+   */
   readonly zero: number
 }
 

@@ -1,5 +1,6 @@
-// The SVG elements of the charts. The HTML report renders the components of this folder to text, and the live page (web/) renders
-// them in the browser. They call `h` in place of JSX, because Node.js runs these files directly and cannot load .tsx.
+// The SVG elements of the charts. The HTML report renders the components of this folder to text, and the live page
+// (web/) renders them in the browser. They call `h` in place of JSX, because Node.js runs these files directly and
+// cannot load .tsx.
 
 import { type ComponentChildren, h, type JSX, type SVGAttributes } from 'preact'
 

@@ -1,4 +1,5 @@
-// Words the events that nodes report. The timeline shows each text after the node's name and the event's kind. This file is pure.
+// Words the events that nodes report. The timeline shows each text after the node's name and the event's kind. This
+// file is pure.
 
 import { type NodeEvent, UNSEEN } from '../../../api/observing/observation.ts'
 import { shortHash } from '../../../api/values/hash.ts'

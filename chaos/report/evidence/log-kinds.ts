@@ -1,5 +1,5 @@
-// Joins the lines of a stack trace into one entry, and finds the kinds of lines that only appear once the faults have begun.
-// foundation/text/log-message.ts decides which lines are of one kind. This file is pure.
+// Joins the lines of a stack trace into one entry, and finds the kinds of lines that only appear once the faults have
+// begun. foundation/text/log-message.ts decides which lines are of one kind. This file is pure.
 
 import { stripVTControlCharacters } from 'node:util'
 import type { LogLine } from '../../../api/observing/log-line.ts'
@@ -15,7 +15,10 @@ import {
 
 /** A line with those that continue it. Its `text` has them all. */
 export interface LogEntry extends LogLine, Pick<LogMessage, 'level' | 'kind'> {
-  /** This says in one line what happened. It is the first line. If an error ends with a colon, the line that completes it is added. */
+  /**
+   * This says in one line what happened. It is the first line. If an error ends with a colon, the line that completes
+   * it is added.
+   */
   readonly headline: string
 }
 
@@ -31,7 +34,10 @@ export interface NewKind extends LogLine {
 /** A line continues an entry only within this time after the entry began, and only up to this size. */
 const MAX_ENTRY = { ms: 1_000, chars: 20_000 }
 
-/** This matches the lines that are not indented in the stack traces of Go, its race detector, Rust, Python, Java, Node and the sanitizers. */
+/**
+ * This matches the lines that are not indented in the stack traces of Go, its race detector, Rust, Python, Java, Node
+ * and the sanitizers.
+ */
 const TRACE_LINE =
   /^(?:[Gg]oroutine \d|created by |\[signal |runtime stack:|exit status \d|[\w/-]+\.[\w./*()[\]-]+\(.*\)$|panic\(|(?:Previous )?(?:read|write|Read|Write|READ|WRITE) (?:at|of) |stack backtrace:|note: |During handling |The above exception |Caused by|Node\.js v|[-=*]{5,}$|[}\]]$)/
 
@@ -79,8 +85,8 @@ function continued(entry: LogEntry, at: number, line: string): LogEntry | undefi
 const firstOf = (alike: readonly LogEntry[]): LogEntry => required(alike[0], 'the first entry of a kind')
 
 /**
- * Returns the entries of each kind that no client had written before the first fault. The worst level comes first, and within a
- * level the kind that appeared first.
+ * Returns the entries of each kind that no client had written before the first fault. The worst level comes first, and
+ * within a level the kind that appeared first.
  */
 export function entriesOfNewKinds(entries: readonly LogEntry[], firstFaultAt: number): LogEntry[][] {
   const ofClients = entries.filter(({ source }) => source === 'client')

@@ -1,4 +1,5 @@
-// Reads the thread dumps of a run (api/observing/thread-dump.ts), and groups the threads that have the same stack. This file is pure.
+// Reads the thread dumps of a run (api/observing/thread-dump.ts), and groups the threads that have the same stack. This
+// file is pure.
 
 import { DUMP_MARKS, IN_KERNEL, type ThreadDump, UNKNOWN_PLACE } from '../../../api/observing/thread-dump.ts'
 
@@ -40,7 +41,10 @@ const NAMED_THREAD = /^"(.*)" (.*)$/
 const JVM_STATE = /^\s+java\.lang\.Thread\.State: (.+)/
 const FRAME = /^\t(?:at (.+)|(- .+))/
 const JVM_DEADLOCK = 'Found one Java-level deadlock'
-/** A blocked thread waits for a lock or for the disk, and a busy thread runs. All others wait for work, as most healthy threads do. */
+/**
+ * A blocked thread waits for a lock or for the disk, and a busy thread runs. All others wait for work, as most healthy
+ * threads do.
+ */
 const STATES = { blocked: /Mutex|semacquire|BLOCKED|disk|stopped/, busy: /^runn(?:ing|able)/i }
 
 /** Returns the threads of all dumps in groups. `suspects` are the nodes that the verdict names. */
@@ -68,7 +72,9 @@ export function groupThreads(dumps: readonly ThreadDump[], suspects: readonly st
   return { groups: ranked, notes }
 }
 
-/** Returns what a dump shows at best: the stacks of a program, only where the threads wait in the kernel, or no thread. */
+/**
+ * Returns what a dump shows at best: the stacks of a program, only where the threads wait in the kernel, or no thread.
+ */
 export function depthOf({ text }: ThreadDump): 'stacks' | 'kernel' | 'none' {
   const frames = readDump(text).threads.flatMap(({ frames }) => frames)
   if (frames.some(frame => frame !== UNKNOWN_PLACE && !frame.endsWith(IN_KERNEL))) return 'stacks'
@@ -83,7 +89,10 @@ function urgencyOf({ state, frames }: ThreadGroup): number {
   return Number(STATES.busy.test(state) && !frames[0]?.includes('Native Method'))
 }
 
-/** Reads the threads of one dump. It skips all lines that it does not know, because a client may log while its runtime prints the dump. */
+/**
+ * Reads the threads of one dump. It skips all lines that it does not know, because a client may log while its runtime
+ * prints the dump.
+ */
 function readDump(text: string): { threads: Thread[]; notes: string[] } {
   const threads: Thread[] = []
   const notes: string[] = []

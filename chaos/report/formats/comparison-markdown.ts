@@ -7,12 +7,17 @@ import { resultWords } from '../outcome.ts'
 /** GitHub allows a summary 1 MiB, and `--seeds` can make thousands of runs. */
 const MAX_ROWS = 200
 
-/** Escapes a text for Markdown. A sentence may quote what a client has logged, which must not become a link or an image. */
+/**
+ * Escapes a text for Markdown. A sentence may quote what a client has logged, which must not become a link or an image.
+ */
 export const markdownText = (text: string): string => text.replace(/\s+/g, ' ').replace(/[\\`*_[\]<>&|~$#]/g, '\\$&')
 
 const row = (cells: readonly string[]): string => `| ${cells.map(markdownText).join(' | ')} |`
 
-/** Returns a heading, the result and a table in which the runs that did not pass come first. The text ends with a newline. */
+/**
+ * Returns a heading, the result and a table in which the runs that did not pass come first. The text ends with
+ * a newline.
+ */
 export function comparisonMarkdown(comparison: Comparison): string {
   const { experiment, testnet, result, runs } = comparison
   const [head = [], ...cells] = comparisonTable(comparison)

@@ -1,5 +1,5 @@
-// Verdicts as JUnit XML: a test suite for each run, and a test case for each finding. CI systems read failures, skips and errors from it, and
-// follow a case over time by its name. docs/guides/reports.md lists the names.
+// Verdicts as JUnit XML: a test suite for each run, and a test case for each finding. CI systems read failures, skips
+// and errors from it, and follow a case over time by its name. docs/guides/reports.md lists the names.
 
 import type { SearchReport } from '../../../api/results/search.ts'
 import type { ComparedRun, Comparison, Finding, Verdict } from '../../../api/results/verdict.ts'
@@ -36,7 +36,10 @@ export function searchJunit({ testnet, result, reason, seconds, finds }: SearchR
   ])
 }
 
-/** Returns a test suite for each run. If some were not run, a further test suite has an error, so that the file does not look green. */
+/**
+ * Returns a test suite for each run. If some were not run, a further test suite has an error, so that the file does not
+ * look green.
+ */
 export function comparisonJunit(comparison: Comparison): string {
   const { testnet, runs, combinations } = comparison
   const about = { experiment: 'not-run', testnet, reason: tallyText(comparison), result: 'inconclusive' } as const

@@ -1,10 +1,13 @@
-// A verdict as the lines of a status, which kubectl, the dashboard and the web page show. sdk/watch/verdict-sections.ts reads them.
+// A verdict as the lines of a status, which kubectl, the dashboard and the web page show. sdk/watch/verdict-sections.ts
+// reads them.
 import { MAX_VERDICT_LINE_CHARS, MAX_VERDICT_REMARKS } from '../../../api/cluster/status.ts'
 import type { Finding, Verdict } from '../../../api/results/verdict.ts'
 import { firstLines } from '../../history/wording.ts'
 import { causeSuffix, findingOutcome, groupedFindings, REMARKS_TITLE, remarkTexts } from '../outcome.ts'
 
-/** Returns the title of each group, followed by a line for each of its findings, and then the remarks in the same way. */
+/**
+ * Returns the title of each group, followed by a line for each of its findings, and then the remarks in the same way.
+ */
 export function statusLines(verdict: Pick<Verdict, 'findings' | 'remarks' | 'gaps' | 'known'>): string[] {
   const remarks = firstLines(remarkTexts(verdict), MAX_VERDICT_REMARKS)
   return [
@@ -16,7 +19,10 @@ export function statusLines(verdict: Pick<Verdict, 'findings' | 'remarks' | 'gap
 const MAX_SUMMARY_FINDINGS = 8
 const MAX_SUMMARY_REMARKS = 3
 
-/** Returns fewer lines of the same form. Failures come first, and the findings of a group that have passed share one line. */
+/**
+ * Returns fewer lines of the same form. Failures come first, and the findings of a group that have passed share
+ * one line.
+ */
 export function verdictSummaryLines(verdict: Parameters<typeof statusLines>[0]): string[] {
   const groups = groupedFindings(verdict)
   const ofPassed = groups.flatMap(({ title, findings }) => {

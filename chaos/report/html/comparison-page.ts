@@ -1,5 +1,5 @@
-// The report of a suite as one HTML file. It has a table of the runs, a table of the checks that each run has tested, and then the
-// findings of each run.
+// The report of a suite as one HTML file. It has a table of the runs, a table of the checks that each run has tested,
+// and then the findings of each run.
 
 import { type ComponentChildren, h } from 'preact'
 import {

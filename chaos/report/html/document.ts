@@ -1,7 +1,8 @@
 // Renders the components of a report into one self-contained HTML file.
 //
-// Nodes write much of the text in a report, so it cannot be trusted. Preact escapes all text and all attributes. This file has the only
-// raw HTML, which is our own style and our own script. The content security policy allows only these two, and no external resources.
+// Nodes write much of the text in a report, so it cannot be trusted. Preact escapes all text and all attributes. This
+// file has the only raw HTML, which is our own style and our own script. The content security policy allows only these
+// two, and no external resources.
 
 import { createHash } from 'node:crypto'
 import { type ComponentChildren, h } from 'preact'

@@ -27,7 +27,10 @@ import { buildTimeline } from './timeline/build.ts'
 import { NewKindsSection } from './timeline/new-kinds.ts'
 import { PackedRows, TimelineSection } from './timeline/section.ts'
 
-/** Returns the whole report. `verdict` must be the verdict on this record, and `logs` the lines of its nodes in the order of time. */
+/**
+ * Returns the whole report. `verdict` must be the verdict on this record, and `logs` the lines of its nodes in the
+ * order of time.
+ */
 export function verdictHtml(
   record: RunRecord,
   verdict: Verdict,
@@ -56,7 +59,8 @@ export function verdictHtml(
   const timelineSection = h(TimelineSection, { history, timeline })
   const newKinds = timeline.hasLogs && h(NewKindsSection, { history, timeline })
   const findings = h(FindingsSection, { verdict })
-  // The nodes of the other testnets are named TESTNET/NODE. Without such a node the index is 0, which is the run's own testnet.
+  // The nodes of the other testnets are named TESTNET/NODE. Without such a node the index is 0, which is the run's
+  // own testnet.
   const failingIndex = 1 + others.findIndex(other => deciding?.nodes?.[0]?.startsWith(`${other.record.testnet.name}/`))
 
   // The reader of a failure looks for its cause, and the reader of a pass for its figures.
@@ -88,7 +92,8 @@ export function verdictHtml(
     h(ReorgFigure, { history }),
     h(DelayFigure, { history }),
     h(UsageFigures, { history, axis }),
-    // These come last, so that the browser shows the rest first. The script starts before the browser has read all rows.
+    // These come last, so that the browser shows the rest first. The script starts before the browser has read
+    // all rows.
     h(PackedRows, { id: 'near-rows', data: timeline.nearData }),
     h(TimelineScript, null),
     h(PackedRows, { id: 'all-rows', data: timeline.data }),

@@ -1,6 +1,6 @@
-// The style sheet of the HTML reports, on which the live page (web/page.css) builds. It is light or dark by the reader's setting, and
-// always light on paper. The colours are those of Okabe and Ito, which colour-blind readers can distinguish. Each colour also comes
-// with a pattern, a shape or a word.
+// The style sheet of the HTML reports, on which the live page (web/page.css) builds. It is light or dark by the
+// reader's setting, and always light on paper. The colours are those of Okabe and Ito, which colour-blind readers can
+// distinguish. Each colour also comes with a pattern, a shape or a word.
 
 export const STYLE = `
 :root{color-scheme:light dark;--page:#fff;--card:#f6f7f9;--ink:#16181d;--soft:#5a6070;--rule:#d5d9e0;--band:#e69f0026;--fault:#e69f00;

@@ -14,7 +14,8 @@ export interface LineOptions {
 export type ResultTone = 'good' | 'bad' | 'open'
 export const resultTones: Readonly<Record<Result, ResultTone>> = { passed: 'good', failed: 'bad', inconclusive: 'open' }
 
-// For colour-blind readers, the colours are blue and orange rather than green and red. They always come with a symbol and a word.
+// For colour-blind readers, the colours are blue and orange rather than green and red. They always come with a symbol
+// and a word.
 const codes: Readonly<Record<ResultTone, string>> = { good: '\u001b[34m', bad: '\u001b[38;5;208m', open: '\u001b[2m' }
 
 const MIN_WIDTH = 60

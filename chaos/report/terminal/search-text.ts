@@ -67,7 +67,9 @@ function triedTexts(tried: SearchReport['tried']): string[] {
   ]
 }
 
-/** Returns the result of a search. `verb` is the name of the command, such as `explore`. The text ends with a newline. */
+/**
+ * Returns the result of a search. `verb` is the name of the command, such as `explore`. The text ends with a newline.
+ */
 export function searchText(report: SearchReport, verb: string, options: LineOptions): string {
   const { paint, columns } = lineStyleOf(options)
   const indented = (text: string): string[] =>

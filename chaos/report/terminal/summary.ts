@@ -175,14 +175,20 @@ function passRows(verdict: Verdict): Row[] {
   })
 }
 
-/** Shares `room` lines. The effect of the faults gets one line first, then the remarks get up to two, and the effect gets up to three more. */
+/**
+ * Shares `room` lines. The effect of the faults gets one line first, then the remarks get up to two, and the effect
+ * gets up to three more.
+ */
 function effectAndRemarks(verdict: Verdict, linesOf: (rows: readonly Row[]) => string[], room: number): string[] {
   const effect = verdict.findings.flatMap(({ id, value }) => (id === 'effect' && !verdict.soak ? `✔ ${value}` : []))
   const remarks = linesOf([['Remarks', remarksOf(verdict), Math.min(2, room - effect.length)]])
   return [...linesOf([['Effect', effect, Math.min(4, room - remarks.length)]]), ...remarks]
 }
 
-/** Returns the titles of the blind spots of a pass, and where they are explained. The whole verdict has a sentence for each. */
+/**
+ * Returns the titles of the blind spots of a pass, and where they are explained. The whole verdict has a sentence
+ * for each.
+ */
 function blindSpotTexts({ result, blindSpots = [] }: Verdict, columns: number): string[] {
   const [first] = blindSpots
   if (result !== 'passed' || !first) return []
@@ -241,7 +247,10 @@ function untestedText(verdict: Verdict): string[] {
 
 /** At most this many entries of logs are shown. Each may take two lines. */
 const MAX_LOG_ENTRIES = 4
-/** This matches the time with which a client begins its line, also after the letter of a level. It is removed, because the summary has its own. */
+/**
+ * This matches the time with which a client begins its line, also after the letter of a level. It is removed, because
+ * the summary has its own.
+ */
 const OWN_TIME = /(?<=^[A-Z]?)\[?\d{4}-\d\d-\d\d[T| ][\d:.,]+Z?\]?(?= )/
 
 function logLines(

@@ -1,4 +1,5 @@
-// The verdict as lines for a terminal: its summary, and on request before that all findings, the remarks and the figures.
+// The verdict as lines for a terminal: its summary, and on request before that all findings, the remarks and
+// the figures.
 
 import { stripVTControlCharacters } from 'node:util'
 import type { Finding, Verdict } from '../../../api/results/verdict.ts'

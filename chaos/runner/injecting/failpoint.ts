@@ -91,7 +91,10 @@ export class Failpoint {
   }
 }
 
-/** Records the calls of one restarted client of each group, if its writes were watched. A search takes its crash points from them. */
+/**
+ * Records the calls of one restarted client of each group, if its writes were watched. A search takes its crash points
+ * from them.
+ */
 export async function recordDiskCalls(session: Session): Promise<void> {
   const { compiled, testnet, clients, recorder, signal } = session
   const hit = new Set(compiled.flatMap(({ traits, targets }) => (endsProcess(traits) ? targets : [])))

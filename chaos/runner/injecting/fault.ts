@@ -29,7 +29,9 @@ export interface FaultContext extends ActuatorContext {
   readonly releaseFailpoint: FaultRun['releaseFailpoint']
   /** Resolves when the evidence is stored outside this process. */
   readonly flush: () => Promise<void>
-  /** Called with a function that injects the fault again into a node that lost it, and with null when the fault ends. */
+  /**
+   * Called with a function that injects the fault again into a node that lost it, and with null when the fault ends.
+   */
   readonly onRenewal: (renew: ((node: string) => Promise<void>) | null) => void
 }
 
@@ -174,7 +176,10 @@ async function holdInTurn(
   if (window.injectedAt !== null) report({ liftedAt: now() })
 }
 
-/** Returns whether all nodes have the fault. A hit is recorded before it is made, so no journal has its effect without its cause. */
+/**
+ * Returns whether all nodes have the fault. A hit is recorded before it is made, so no journal has its effect without
+ * its cause.
+ */
 async function inject(
   act: FaultActuator,
   nodes: readonly string[],

@@ -1,4 +1,5 @@
-// Lifts the faults that a lost runner has left in force. Each would also end by itself, but a kill only after its whole duration.
+// Lifts the faults that a lost runner has left in force. Each would also end by itself, but a kill only after its
+// whole duration.
 
 import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
 import { compile } from '../../faults/compile.ts'

@@ -162,7 +162,10 @@ async function waitForCause(
   return `${nobody}${watched.size === 1 ? ' never' : ''} ${did} within ${span(withinMs)} (\`when.within\`)`
 }
 
-/** Returns the first result of `find` for the events so far and those that come; undefined at the deadline or after an abort. */
+/**
+ * Returns the first result of `find` for the events so far and those that come; undefined at the deadline or after
+ * an abort.
+ */
 async function firstEvent<T>(
   { recorder, now }: Session,
   { deadline, signal }: WaitEnd,
@@ -278,8 +281,8 @@ async function pickTargets(
 }
 
 /**
- * Waits for a new head after which it is the turn of a running candidate. The head must be younger than half a block interval, or
- * the next block may be on its way already.
+ * Waits for a new head after which it is the turn of a running candidate. The head must be younger than half a block
+ * interval, or the next block may be on its way already.
  */
 async function nextProposer(
   session: Session,

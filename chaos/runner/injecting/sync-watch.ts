@@ -36,7 +36,9 @@ export class SyncWatch {
     this.#id = rowId(session.experiment.name, NAME)
   }
 
-  /** Resolves when each target has answered, or has had its time. Does nothing in an experiment without a power loss. */
+  /**
+   * Resolves when each target has answered, or has had its time. Does nothing in an experiment without a power loss.
+   */
   async start(): Promise<void> {
     if (this.#session.compiled.some(({ traits }) => traits.loses === 'unsynced-writes')) this.#keeping ??= this.#keep()
     await Promise.all(this.#requests.values())

@@ -44,7 +44,10 @@ export async function publishTraffic(session: Session, signal: AbortSignal): Pro
   }
 }
 
-/** Records the usage of each node that reports it, also while it has no status, and how busy the machine is. A silent node does not delay the others. */
+/**
+ * Records the usage of each node that reports it, also while it has no status, and how busy the machine is. A silent
+ * node does not delay the others.
+ */
 export async function sampleUsage(
   session: Session,
   signal: AbortSignal,

@@ -30,7 +30,10 @@ import {
 const MAX_STATUS_BYTES = 1_024 * 1_024
 const MAX_KEPT_LISTS = 256
 const MAX_KEPT_HASHES = 16_384
-/** A status waits this share of its time limit for a list that another node is sending, and then requests it from its own node. */
+/**
+ * A status waits this share of its time limit for a list that another node is sending, and then requests it from its
+ * own node.
+ */
 const SHARED_WAIT = 1 / 4
 
 const listSchemas = { members: validatorSetSchema.shape.members, missing: consensusRoundSchema.shape.missing.unwrap() }

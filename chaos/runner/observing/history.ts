@@ -55,7 +55,10 @@ export async function readHistoryBefore(session: Session, signal: AbortSignal): 
   if (reading) session.recorder.set({ historyBefore: reading })
 }
 
-/** Records what the nodes serve now. A reading is work for a client, so after errors only the nodes that had one are read again. */
+/**
+ * Records what the nodes serve now. A reading is work for a client, so after errors only the nodes that had one are
+ * read again.
+ */
 export async function readHistory(session: Session, signal: AbortSignal, only?: readonly string[]): Promise<void> {
   const { record } = session
   const { good = [], bad = [] } = Object.groupBy(record.history, ({ problem }) =>
@@ -137,7 +140,10 @@ export async function readOldBlocks(
   return { blocks, ...(problem !== undefined && { problem }), ...(isRefused ? { refusals: 1 } : {}) }
 }
 
-/** Reads the transactions of some blocks that have any, evenly spread and newest first. It stops at a block that is gone meanwhile. */
+/**
+ * Reads the transactions of some blocks that have any, evenly spread and newest first. It stops at a block that is
+ * gone meanwhile.
+ */
 async function addBodies(client: NodeClient, blocks: readonly OldBlock[], signal: AbortSignal): Promise<void> {
   const filled = blocks.filter(({ transactionCount }) => transactionCount)
   const step = Math.ceil(filled.length / MAX_BODIES)

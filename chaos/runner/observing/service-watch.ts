@@ -1,5 +1,6 @@
-// Observes the services of a run. Their processes are sampled like those of nodes, into a part of the record of their own. Their
-// data is compared only before and after the faults, because those requests would count as traffic of their links.
+// Observes the services of a run. Their processes are sampled like those of nodes, into a part of the record of their
+// own. Their data is compared only before and after the faults, because those requests would count as traffic of
+// their links.
 
 import type { ServiceReading } from '../../../api/testnet/service.ts'
 import { pause } from '../../../foundation/async/pause.ts'

@@ -22,11 +22,17 @@ export function nodesToDump(verdict: Pick<Verdict, 'findings' | 'cause'>, nodes:
   return [...new Set([...named, ...nodes])].slice(0, MAX_DUMPED_NODES)
 }
 
-/** Returns a dump without the arguments and registers that Go prints, because a key may be among them and CI uploads the dump. */
+/**
+ * Returns a dump without the arguments and registers that Go prints, because a key may be among them and CI uploads
+ * the dump.
+ */
 export const withoutValues = (dump: string): string =>
   dump.replace(/\([\da-fx{}?_., ]+\)$/gm, '(...)').replace(/^\w+ +0x[\da-f]+\n/gm, '')
 
-/** Returns the dumps, with the nodes named as in the logs. A node that gives none has a note with the reason. Never rejects. */
+/**
+ * Returns the dumps, with the nodes named as in the logs. A node that gives none has a note with the reason.
+ * Never rejects.
+ */
 export async function takeThreadDumps(
   targets: readonly Pick<ChaosTarget, 'testnet' | 'nodes'>[],
   verdict: Verdict,

@@ -50,7 +50,10 @@ const awaited: Readonly<Partial<Record<OpenQuestion, string>>> = {
   pace: 'enough blocks to compare the block rate',
 }
 
-/** Names the first two things that are missing. While `healed` is open it hides the others, which mostly close in that time. */
+/**
+ * Names the first two things that are missing. While `healed` is open it hides the others, which mostly close in
+ * that time.
+ */
 function awaitedText(open: readonly OpenQuestion[], wait?: BoundaryWait): string {
   if (open.includes('healed')) return 'the nodes to stay on one chain'
   if (wait && open.includes('calendar')) return `the chain to get past ${boundaryText(wait.boundary)}`

@@ -1,5 +1,5 @@
-// The injection phase of a scripted experiment: injects and lifts faults when a program asks for it. The experiment in the record
-// is rewritten to what happened, so the judge and the reports see an ordinary one (ADR 2).
+// The injection phase of a scripted experiment: injects and lifts faults when a program asks for it. The experiment in
+// the record is rewritten to what happened, so the judge and the reports see an ordinary one (ADR 2).
 
 import { pause } from '../../../foundation/async/pause.ts'
 import { required } from '../../../foundation/required.ts'
@@ -51,8 +51,9 @@ interface Step {
 }
 
 /**
- * Resolves when the script is complete and all its faults are over. The planned faults of the experiment only set the time limit.
- * Aborts the run when that passes, or when a fault cannot be injected or lifted. `first` is the session of the first chain.
+ * Resolves when the script is complete and all its faults are over. The planned faults of the experiment only set the
+ * time limit. Aborts the run when that passes, or when a fault cannot be injected or lifted. `first` is the session of
+ * the first chain.
  */
 export async function injectScript(
   first: Session,

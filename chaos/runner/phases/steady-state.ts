@@ -43,7 +43,9 @@ const PRODUCER_BLOCKS = 32
 const PACE_BLOCKS = 30
 /** A checkpoint that lags the head by more than this many intervals is not "finalizing". */
 const MAX_FINALITY_LAG = 4
-/** A measurement of the block interval ends at this standard error, or else after half of the time for the steady state. */
+/**
+ * A measurement of the block interval ends at this standard error, or else after half of the time for the steady state.
+ */
 const WANTED_ERROR = 0.08
 /** This many waits for a block must agree with a declared interval. */
 const CONFIRMING_WAITS = 3

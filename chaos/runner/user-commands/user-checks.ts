@@ -65,7 +65,10 @@ export async function runFinalChecks(session: Session): Promise<void> {
   }
 }
 
-/** Records the tries of a check. It stops at the first try if that does not succeed, and at any that breaks the check. Never rejects. */
+/**
+ * Records the tries of a check. It stops at the first try if that does not succeed, and at any that breaks the check.
+ * Never rejects.
+ */
 async function runCheck(session: Session, check: UserCheck, ending: AbortSignal, onTry: () => void) {
   const { record, signal, testnet } = session
   const commands = requireCommands(session.target)

@@ -38,7 +38,10 @@ export function findUnseenLastBlock(history: RunHistory): string | undefined {
   return `${restart.node} came back without a block that became final just before its ${restart.after}, and no sample shows whether it had that block`
 }
 
-/** Finds a fault that ended one of the further processes of a node. Trellis holds back no peers when such a process starts again. */
+/**
+ * Finds a fault that ended one of the further processes of a node. Trellis holds back no peers when such a process
+ * starts again.
+ */
 export function findRestartOfHelper(history: RunHistory): string | undefined {
   const fault = nameOfFault(
     history,
@@ -59,7 +62,9 @@ export function findDiskFault(history: RunHistory): string | undefined {
   return fault && `${fault} counts as effective even if it hit only a log file, and no file of the database`
 }
 
-/** Finds an attached node that started under a slow or lossy link. Its new network gets the rules only after the start. */
+/**
+ * Finds an attached node that started under a slow or lossy link. Its new network gets the rules only after the start.
+ */
 export function findStartUnderSlowLink({ record, windows, stops }: RunHistory): string | undefined {
   if (can(record.testnet, 'starts') || !can(record.testnet, 'linkRules')) return undefined
   const slowing = windows.filter(({ compiled }) => actsOnLinks(compiled) && !dropsEverything(compiled.link))

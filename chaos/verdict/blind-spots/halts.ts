@@ -1,4 +1,5 @@
-// The blind spots of the finding `halt`: long waits for a block that the judge excuses, although a sound chain may not need them.
+// The blind spots of the finding `halt`: long waits for a block that the judge excuses, although a sound chain may not
+// need them.
 
 import { hasRotation } from '../../../api/testnet/promises.ts'
 import { span } from '../../../foundation/text/format.ts'
@@ -23,7 +24,10 @@ interface Stretch extends TimeSpan {
   readonly waitsForUpstream: boolean
 }
 
-/** Divides the time of the faults into stretches, and adds the time after the heal. `heal.within` limits the time in between. */
+/**
+ * Divides the time of the faults into stretches, and adds the time after the heal. `heal.within` limits the time
+ * in between.
+ */
 const stretchesOf = oncePerHistory((history): Stretch[] => {
   const { faults, injecting, lastRoundAt, record, halts, stops } = history
   if (!faults) return []
@@ -50,7 +54,10 @@ function untouchedNodes(history: RunHistory, { from, faults, waitsForUpstream }:
   return new Set(history.names.filter(name => !touched.has(name) && hasJoined(name)))
 }
 
-/** Returns the first wait for a block that would be a halt if the validators that `workingIn` gives had all owed their work. */
+/**
+ * Returns the first wait for a block that would be a halt if the validators that `workingIn` gives had all owed
+ * their work.
+ */
 function findWait(history: RunHistory, workingIn: (stretch: Stretch) => ReadonlySet<string>): TimeSpan | undefined {
   const owing = stretchesOf(history).filter(stretch => owesBlocks(history, workingIn(stretch), stretch))
   const shortestLimitMs = blockWithinMs(history.record.testnet)
@@ -101,7 +108,10 @@ export function findHaltWithUnknownValidators(history: RunHistory): string | und
   return `${waitText(history, wait)}, which is excused only because no node is known for ${keys}`
 }
 
-/** Finds a change of the validator set before the end of the faults, after which `halt` does not add up the waits of a rotation. */
+/**
+ * Finds a change of the validator set before the end of the faults, after which `halt` does not add up the waits of
+ * a rotation.
+ */
 export function findChangedRotation(history: RunHistory): string | undefined {
   const { record, began, faults } = history
   if (!faults || !hasRotation(record.testnet)) return undefined

@@ -1,4 +1,5 @@
-// The blind spots of the checks on requests: errors and odd answers that the judge lets pass, and values that nobody read again.
+// The blind spots of the checks on requests: errors and odd answers that the judge lets pass, and values that nobody
+// read again.
 
 import { isRateLimit } from '../../../api/observing/observation.ts'
 import type { Operation } from '../../../api/workload/operations.ts'
@@ -15,7 +16,9 @@ import { isAnswered, offersTooLittle } from '../workload/errors.ts'
 import { checkReads } from '../workload/reads.ts'
 import { operationsByKind } from '../workload/tally.ts'
 
-/** Tells whether a request got an error while its node was healthy. HTTP 429 is the right answer to too many requests. */
+/**
+ * Tells whether a request got an error while its node was healthy. HTTP 429 is the right answer to too many requests.
+ */
 function isErrorOfHealthyNode(history: RunHistory, operation: Operation): boolean {
   if (isAnswered(operation) || isRateLimit(operation.reason ?? '')) return false
   const health = healthOf(history).get(operation.node) ?? []
@@ -45,7 +48,10 @@ function longestFailingSeries(history: RunHistory, requests: readonly Operation[
   return longest
 }
 
-/** Finds a healthy node that failed every request of one kind for longer than `respondsWithin`, in a run that did not fail for it. */
+/**
+ * Finds a healthy node that failed every request of one kind for longer than `respondsWithin`, in a run that did not
+ * fail for it.
+ */
 export function findExcusedErrors(history: RunHistory): string | undefined {
   const { read = [], lookup = [], lookups = [], events = [], send = [] } = operationsByKind(history)
   // Reads at a past height and refusals for the fee are blind spots of their own, and a full mempool is no error.

@@ -27,7 +27,9 @@ export function findLossesToFullMempool(history: RunHistory): string | undefined
   return `the loss of ${plural(excused.length, 'transaction')} is excused because a node said that its mempool was full, which Trellis cannot verify`
 }
 
-/** Finds transactions of Trellis' own wallets that failed in a block for lack of gas, or before they used their nonce. */
+/**
+ * Finds transactions of Trellis' own wallets that failed in a block for lack of gas, or before they used their nonce.
+ */
 export function findExcusedFailures(history: RunHistory): string | undefined {
   const { log, keptExecutions, successes } = workloadOf(history)
   const excused = log.sent.filter(transaction => {
@@ -48,7 +50,10 @@ export function findHiddenFees({ record }: RunHistory): string | undefined {
   return 'with `promises.receiptsShowFees: false`, a transfer that delivers too little passes if its block shows that amount'
 }
 
-/** Finds transactions in the blocks of the run that the load between runs may have sent, on a chain whose gas has a price. */
+/**
+ * Finds transactions in the blocks of the run that the load between runs may have sent, on a chain whose gas has
+ * a price.
+ */
 export function findStandingLoad(history: RunHistory): string | undefined {
   const { testnet, funding = [] } = history.record
   const { log, chain } = workloadOf(history)
@@ -62,7 +67,10 @@ export function findStandingLoad(history: RunHistory): string | undefined {
   return `the blocks have ${plural(foreign.length, 'transaction')} that this run did not send, and those of the load between runs are not compared with what was signed`
 }
 
-/** Finds an unpaid transfer that has vanished from this chain, on a route that reports no totals against which to check that. */
+/**
+ * Finds an unpaid transfer that has vanished from this chain, on a route that reports no totals against which to
+ * check that.
+ */
 export function findVanishedTransfer({ record }: RunHistory, routes: readonly RouteRecord[]): string | undefined {
   for (const route of routes.filter(({ from, hasTotals }) => from === record.testnet.name && !hasTotals)) {
     const vanished = transfersOf(route).find(transfer => transfer.goneAt !== undefined && !isPaid(transfer))

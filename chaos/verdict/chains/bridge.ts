@@ -71,7 +71,10 @@ export function healedSince(ends: readonly RunHistory[]): number | undefined {
   return times.every(at => at !== undefined) ? Math.max(...times) : undefined
 }
 
-/** Returns since when a transfer shows that the route works: after the heal, and after the boundaries that its chains have waited for. */
+/**
+ * Returns since when a transfer shows that the route works: after the heal, and after the boundaries that its chains
+ * have waited for.
+ */
 export const probedSince = (ends: readonly RunHistory[], healedAt: number): number =>
   Math.max(healedAt, ...ends.map(lastCrossedAt))
 

@@ -35,7 +35,9 @@ export function connectorsOf({ from, to }: Ends, all: readonly RunHistory[]): Se
   return new Set(names)
 }
 
-/** Returns the histories of both ends and of each testnet that has a connector, with the services among its connectors. */
+/**
+ * Returns the histories of both ends and of each testnet that has a connector, with the services among its connectors.
+ */
 export function testnetsOnRoute(route: Ends, all: readonly RunHistory[]) {
   const connectors = connectorsOf(route, all)
   return all.flatMap(history => {

@@ -1,4 +1,5 @@
-// Adds to a failed finding what explains it: the disagreement of the nodes, and the generated transactions that are the suspects.
+// Adds to a failed finding what explains it: the disagreement of the nodes, and the generated transactions that are
+// the suspects.
 
 import { type Finding, MAX_EVIDENCE } from '../../../api/results/verdict.ts'
 import { POLL_MS } from '../../history/constants.ts'
@@ -47,7 +48,10 @@ export function disagreementClause(history: RunHistory, finding: Finding): strin
   return explanation ? `; ${explanation.text}` : ''
 }
 
-/** Returns the drafts for the block that the finding's nodes never finished: those that others have executed in it, or that still waited. */
+/**
+ * Returns the drafts for the block that the finding's nodes never finished: those that others have executed in it, or
+ * that still waited.
+ */
 function unfinishedDrafts({ record }: RunHistory, { id, passed, at, nodes }: Finding): number[] {
   if (passed !== false || at === undefined || !record.drafts || !standstills.includes(id)) return []
   const stuck = record.samples.filter(sample => sample.at <= at + POLL_MS && (nodes?.includes(sample.node) ?? true))

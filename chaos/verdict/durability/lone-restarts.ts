@@ -25,7 +25,10 @@ function plannedEnds(compiled: CompiledFault): PlannedEnd[] {
   })
 }
 
-/** Returns whether the fault begins only after the other one has ended, so that they are at least as far apart as planned. */
+/**
+ * Returns whether the fault begins only after the other one has ended, so that they are at least as far apart
+ * as planned.
+ */
 function waitsFor(fault: ExperimentFault, other: ExperimentFault, byName: FaultsByName): boolean {
   const before = fault.when?.after && byName.get(fault.when.after.fault)
   return before !== undefined && (before === other || waitsFor(before, other, byName))

@@ -30,7 +30,10 @@ export function lostStretches(history: RunHistory): LostStretch[] {
   return [...abandoned(history).filter(stretch => !isCounted(stretch)), ...inCrashes]
 }
 
-/** Returns the blocks that all nodes had before the faults and have left since, if these are more than an ordinary fork replaces. */
+/**
+ * Returns the blocks that all nodes had before the faults and have left since, if these are more than an ordinary
+ * fork replaces.
+ */
 function abandoned(history: RunHistory): LostStretch[] {
   const { rounds, faults, finalChain, record, names: nodes } = history
   // A chain may have to give up all that it derived from blocks which another chain reverted. `fork` still guards its

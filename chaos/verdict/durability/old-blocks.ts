@@ -62,7 +62,8 @@ function missingBlocks(history: RunHistory, reading: Reading, all: readonly Read
     .concat(keptBlocks(history).flatMap(({ height, arrivals }) => (arrivals.has(node) ? { by: node, height } : [])))
     .filter(({ height }) => wasAsked(height) && !served.has(height))
     .sort((a, b) => a.height - b.height)
-  // Heights may have gaps, so only another reading or a parent shows that a block is missing. Pages that touch are one range.
+  // Heights may have gaps, so only another reading or a parent shows that a block is missing. Pages that touch are
+  // one range.
   const orphan = blocks.slice(1).find(({ height, parent }, index) => {
     const below = required(blocks[index], 'old block', index)
     const isOneRange = starts.every(start => start <= below.height || start > height || wasAsked(start - 1))
@@ -70,7 +71,8 @@ function missingBlocks(history: RunHistory, reading: Reading, all: readonly Read
   })
   const hole = lacking.find(({ height }) => height > oldestServed)?.height
   const missing = hole ? `block ${hole}` : orphan && `the parent of block ${orphan.height}`
-  // A request that fails takes its whole page with it. A node that prunes may answer one for its oldest blocks with an error.
+  // A request that fails takes its whole page with it. A node that prunes may answer one for its oldest blocks with
+  // an error.
   const pageOf = (height: number) => starts.findLast(start => start <= height)
   const isInPage = hole !== undefined && blocks.some(({ height }) => pageOf(height) === pageOf(hole))
   if (problem !== undefined && !isInPage && !(testnet.prunes && newest === top && !missing)) {
@@ -101,7 +103,10 @@ const lasting = {
 } as const
 const lastingFields = Object.keys(lasting) as (keyof typeof lasting)[]
 
-/** Returns a function that names the first block of a reading that differs from the record, or from the readings before it. */
+/**
+ * Returns a function that names the first block of a reading that differs from the record, or from the readings
+ * before it.
+ */
 function changeFinder({ finalChain, blocks, events, record }: RunHistory): (reading: Reading) => Violation[] {
   const known = new Map<string, { readonly value: string | number; readonly source: string }>()
   /** Remembers the first value of a fact, and returns that first value if the new one contradicts it. */

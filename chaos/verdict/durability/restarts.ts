@@ -181,8 +181,9 @@ export const servicesNeededBy = (history: RunHistory, node: string): string[] =>
   composeServices(history).flatMap(({ name, neededBy }) => (neededBy?.includes(node) ? name : []))
 
 /**
- * Returns whether the restarts of the nodes that need a service show that it sends no blocks to a starting node. One of them must
- * have come back no higher than it was, although its peers were ahead, and none with a block that was made while it was down.
+ * Returns whether the restarts of the nodes that need a service show that it sends no blocks to a starting node. One of
+ * them must have come back no higher than it was, although its peers were ahead, and none with a block that was made
+ * while it was down.
  */
 function sendsNoBlocks(history: RunHistory, service: string, all: readonly RestartOnData[]): boolean {
   const held = all.filter(each => wasHeld(history, each) && servicesNeededBy(history, each.node).includes(service))

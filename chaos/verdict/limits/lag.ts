@@ -12,7 +12,10 @@ import type { TimeSpan } from '../../model/network/connectivity.ts'
 const roundsIn = ({ rounds }: RunHistory, spans: readonly TimeSpan[]): [number, RunRound][] =>
   [...rounds.entries()].filter(([, { at, views }]) => views.length > 0 && isWithin(spans, at))
 
-/** Returns the largest distance from the highest head that one of the nodes certainly had; null when none of them answered. */
+/**
+ * Returns the largest distance from the highest head that one of the nodes certainly had; null when none of
+ * them answered.
+ */
 export function lagIn(history: RunHistory, spans: readonly TimeSpan[], nodes: readonly string[]): number | null {
   let lag: number | null = null
   const hasHalted = (node: string, at: number) => history.halts.some(it => it.node === node && isWithin([it], at))
@@ -25,7 +28,10 @@ export function lagIn(history: RunHistory, spans: readonly TimeSpan[], nodes: re
   return lag
 }
 
-/** Returns by how many blocks a lag may have been larger than `lagIn` says: the most that the chain grew between answers of a round. */
+/**
+ * Returns by how many blocks a lag may have been larger than `lagIn` says: the most that the chain grew between answers
+ * of a round.
+ */
 export function hiddenLagIn(history: RunHistory, spans: readonly TimeSpan[]): number {
   const { rounds, blocksBetween } = history
   return roundsIn(history, spans).reduce((most, [index, round]) => {

@@ -93,7 +93,8 @@ function phasesFor(limit: Limit, history: RunHistory): JudgedPhase[] {
   const whole = judgedPhase(history, name, spans)
   if (is !== 'advances' || whole.phase.finalized === 0) return [whole]
 
-  // A short stretch may finalize nothing by chance, but one in which finality stood still is not made up for by the others.
+  // A short stretch may finalize nothing by chance, but one in which finality stood still is not made up for by
+  // the others.
   const rests = restsOf(spans, windows.map(heldByAll))
     .filter(span => isLong(history, span) || lacksQuorum(history, span))
     .map(span => {
@@ -104,9 +105,9 @@ function phasesFor(limit: Limit, history: RunHistory): JudgedPhase[] {
 }
 
 /**
- * Returns the time from which a limit on the recovery counts. The lag counts from the first stable head, because nodes catch up until
- * then. Reorgs count from the first fault, because the first of them come while the last fault is being lifted.
- * Ordinary load is waited for only if it is the only fault, or if the limit compares with the time before it.
+ * Returns the time from which a limit on the recovery counts. The lag counts from the first stable head, because nodes
+ * catch up until then. Reorgs count from the first fault, because the first of them come while the last fault is being
+ * lifted. Ordinary load is waited for only if it is the only fault, or if the limit compares with the time before it.
  */
 function recoveryStart({ figure, atLeastTimes, atMostTimes }: Limit, history: RunHistory): number {
   const isOnlyLoad = history.windows.every(({ compiled }) => compiled.traits.isOrdinaryLoad)

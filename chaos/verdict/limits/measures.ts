@@ -94,7 +94,10 @@ export const measures: Readonly<Record<Figure, Measurement>> = {
   metric: measureMetric,
 }
 
-/** Names the running nodes that gave no samples. Heights only grow, so for them only a silence at the end of the phase counts. */
+/**
+ * Names the running nodes that gave no samples. Heights only grow, so for them only a silence at the end of the
+ * phase counts.
+ */
 function unanswered({ history, spans }: JudgedPhase, node?: string, when?: 'at the end'): string | undefined {
   const isLong = (silences: readonly Silence[], time: TimeSpan): boolean =>
     partsInside(silences, time).some(

@@ -57,7 +57,10 @@ function hasServed(stretches: Stretches, { metric = '', dividedBy, measure }: Li
   return samples.some(sample => (dividedBy ? sample.metrics : read(sample, metric)) !== undefined)
 }
 
-/** Tells whether the node was healthy for long enough to be sampled twice. For the last value, that must be so at the end. */
+/**
+ * Tells whether the node was healthy for long enough to be sampled twice. For the last value, that must be so at
+ * the end.
+ */
 function owesValue(history: RunHistory, node: string, spans: readonly TimeSpan[], { measure }: Limit): boolean {
   const health = healthOf(history).get(node) ?? []
   const end = Math.min(history.lastRoundAt, Math.max(...spans.map(({ to }) => to)))

@@ -88,7 +88,10 @@ export function phaseOf(
   }
 }
 
-/** Returns the growth of the highest chain over all rounds in the spans. In a round without any answer it has its last known height. */
+/**
+ * Returns the growth of the highest chain over all rounds in the spans. In a round without any answer it has its last
+ * known height.
+ */
 function blockRateIn({ rounds, record, blocksBetween }: RunHistory, spans: readonly TimeSpan[]): number | null {
   const firstAnswerAt = rounds.find(({ views }) => views.length > 0)?.at ?? Number.POSITIVE_INFINITY
   let blocks = 0
@@ -155,8 +158,9 @@ export function isOneEarlierCheckpoint(history: RunHistory, spans: readonly Time
 }
 
 /**
- * Returns for each newest finalized block in the samples of a time whether it was proposed in that time; null when that is not known.
- * With instant finality a block appears only after its votes, which may have been cast as soon as its parent was there.
+ * Returns for each newest finalized block in the samples of a time whether it was proposed in that time; null when that
+ * is not known. With instant finality a block appears only after its votes, which may have been cast as soon as its
+ * parent was there.
  */
 function blocksFinalizedIn({ rounds, blocks, record }: RunHistory, { from, to }: TimeSpan): (boolean | null)[] {
   const wasProposedInside = (block: BlockFacts): boolean | null =>
@@ -175,7 +179,9 @@ function wasMadeAfter({ notBefore, seenAt }: BlockFacts, at: number): boolean | 
   return seenAt < at - CLOCK_MS ? false : null
 }
 
-/** Returns the blocks of each validator that ran, in the testnet's order; null when no recorded block says who made it. */
+/**
+ * Returns the blocks of each validator that ran, in the testnet's order; null when no recorded block says who made it.
+ */
 function producersIn(history: RunHistory, spans: readonly TimeSpan[]): PhaseFigures['producers'] {
   const { blocks, nodes, newcomers, finalChain } = history
   const all = [...blocks.known.values()]

@@ -63,7 +63,10 @@ export function alarmLines({ text, lines }: Alarm): string[] {
   return cause.filter(line => !text.includes(line.trim()))
 }
 
-/** Returns a remark for each different panic of this run that has only failed a transaction. All nodes that execute it log the same. */
+/**
+ * Returns a remark for each different panic of this run that has only failed a transaction. All nodes that execute it
+ * log the same.
+ */
 export function transactionPanicRemarks(history: RunHistory): readonly string[] {
   const texts = history
     .events('alarm')
@@ -72,7 +75,10 @@ export function transactionPanicRemarks(history: RunHistory): readonly string[] 
   return firstLines(withoutSimilar(texts), MAX_PANIC_REMARKS)
 }
 
-/** Returns each `sometimes` and `reachable` that the clients have named, with the node that first reported that it was reached. */
+/**
+ * Returns each `sometimes` and `reachable` that the clients have named, with the node that first reported that it
+ * was reached.
+ */
 export function assertionsOf(history: RunHistory): AssertionState[] {
   const byMessage = Map.groupBy(history.events('assertion'), ({ event }) => event.message)
   return [...byMessage.keys()].sort().map(message => {

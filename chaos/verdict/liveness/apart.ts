@@ -89,7 +89,10 @@ function notApart(history: RunHistory): Answer {
   return missedHarm(history, [faultSpanOf(history)], text)
 }
 
-/** Names the sides of a partition that finalized a block of their own in it, and later had nodes on a chain without that block. */
+/**
+ * Names the sides of a partition that finalized a block of their own in it, and later had nodes on a chain without
+ * that block.
+ */
 function brokenSides(history: RunHistory, settled: readonly Side[]): Answer[] {
   const { blocks, rounds } = history
   return partitionsOf(history).flatMap(window =>

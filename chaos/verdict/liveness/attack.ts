@@ -180,7 +180,9 @@ function doubleSigningProofs(history: RunHistory, attack: AttackWindow): CheckRe
   return { answers: orPasses(answers, `nodes found ${plural(proofs.length, 'proof')}`), limit }
 }
 
-/** Returns the bytes that the attackers sent and were served, as a part of the finding `attack` that decides nothing. */
+/**
+ * Returns the bytes that the attackers sent and were served, as a part of the finding `attack` that decides nothing.
+ */
 function attackCost(tallies: readonly AttackTally[]): CheckResult {
   if (tallies.length === 0) return { answers: [] }
   const sentBytes = sumOfTallies(tallies, 'sentBytes')

@@ -1,4 +1,5 @@
-// Judges the time between two rounds of a soak. No node is sampled in it, but each keeps its events, and the next round gets them.
+// Judges the time between two rounds of a soak. No node is sampled in it, but each keeps its events, and the next round
+// gets them.
 
 import { span } from '../../../foundation/text/format.ts'
 import { POLL_MS } from '../../history/constants.ts'
@@ -20,7 +21,10 @@ interface Wait extends TimeSpan {
   readonly head: HeadEvent
 }
 
-/** Returns the halts of the chain and the hangs of nodes that began before this round. Each counts until its end, which may be in the round. */
+/**
+ * Returns the halts of the chain and the hangs of nodes that began before this round. Each counts until its end, which
+ * may be in the round.
+ */
 export function judgeBetweenRounds(history: RunHistory): Answer[] {
   const { previous } = history.record
   if (!previous?.hadHealed) return []
@@ -29,7 +33,9 @@ export function judgeBetweenRounds(history: RunHistory): Answer[] {
   return [...haltsOf(history, healthy), ...followers.flatMap(node => hangsOf(history, node))]
 }
 
-/** Returns the chain's longest wait for a block that began before this round; undefined if no node has kept the events. */
+/**
+ * Returns the chain's longest wait for a block that began before this round; undefined if no node has kept the events.
+ */
 export function longestBlockWaitMs(history: RunHistory): number | undefined {
   const waits = waitsBetweenRounds(history, risesOf(history))
   return waits.length > 0 ? Math.round(waits.reduce((most, { from, to }) => Math.max(most, to - from), 0)) : undefined
@@ -57,7 +63,10 @@ function waitsBetweenRounds({ countsFrom, began }: RunHistory, heads: readonly H
   })
 }
 
-/** Returns by how much a time is certainly longer than its limit. An event may come a poll after the head that it reports. */
+/**
+ * Returns by how much a time is certainly longer than its limit. An event may come a poll after the head that
+ * it reports.
+ */
 const missedMsOf = ({ from, to }: TimeSpan, limitMs: number): number => to - from - POLL_MS - limitMs
 
 function haltsOf(history: RunHistory, healthy: ReadonlySet<string>): Answer[] {

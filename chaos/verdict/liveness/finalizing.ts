@@ -20,7 +20,9 @@ import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { type CheckResult, doubts, fails, missedCount, orPasses } from '../answer.ts'
 import { lastParticipationText } from './duties.ts'
 
-/** Returns the advice for finality that lags further than Trellis expects; undefined where the file cannot change that. */
+/**
+ * Returns the advice for finality that lags further than Trellis expects; undefined where the file cannot change that.
+ */
 export function slowFinalityFix(testnet: TestnetFacts): string | undefined {
   const { finality, finalityDistance, triggersBlocks } = testnet
   const isBuiltIn = triggersBlocks && finality === 'checkpoints'
@@ -32,7 +34,8 @@ export function slowFinalityFix(testnet: TestnetFacts): string | undefined {
 export function checkFinalizing(history: RunHistory): CheckResult {
   const { record, rounds, after, before, blocks, blocksBetween } = history
   const { testnet, experiment } = record
-  // Clients that have reported a final block have shown that their chain finalizes, whatever the steady state waited for.
+  // Clients that have reported a final block have shown that their chain finalizes, whatever the steady state
+  // waited for.
   const hasReported = testnet.finality === 'reported' && highestFinalized(rounds) > 0
   const isOwed = experiment.steadyState.finalizing || hasReported
   const heal = healOf(history)

@@ -191,7 +191,8 @@ function steadilyFedFrom({ calm, windows, record: { testnet } }: RunHistory): nu
 /** Returns whether these nodes must make blocks without the others in that time. */
 export function owesBlocks(history: RunHistory, present: ReadonlySet<string>, time: TimeSpan | number): boolean {
   const { blocks, finality, emptyBlocks } = history.record.testnet
-  // A chain that waits for transactions may get none on this side. Where nothing is promised, one node may make all blocks.
+  // A chain that waits for transactions may get none on this side. Where nothing is promised, one node may make
+  // all blocks.
   if (!emptyBlocks) return false
   if (blocks !== 'unknown' || finality === 'instant') return holdsQuorum(history, present, time)
   return validatorSetsIn(history, time).every(weights =>
@@ -199,7 +200,10 @@ export function owesBlocks(history: RunHistory, present: ReadonlySet<string>, ti
   )
 }
 
-/** Returns a test of whether the present nodes still owe blocks without the taken ones. They may need a bootstrap node to find each other. */
+/**
+ * Returns a test of whether the present nodes still owe blocks without the taken ones. They may need a bootstrap node
+ * to find each other.
+ */
 const goesOnWithout =
   (history: RunHistory, present: ReadonlySet<string>) =>
   (taken: ReadonlySet<string>, time: TimeSpan): boolean => {
@@ -250,7 +254,8 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
   const middle = (from + to) / 2
   const healthy = cores.map(core => core.healthy).reduce((a, b) => (b.size < a.size ? b : a))
   const limitMs = blockOwedWithinMs(history, healthy, middle)
-  // The end of a fault may have been what ended the pause. Many missing validators allow more time than a short fault has.
+  // The end of a fault may have been what ended the pause. Many missing validators allow more time than a short
+  // fault has.
   const leastMs = blockWithinMs(history.record.testnet) / 2
   const lifted = disturbancesOf(history).find(window => {
     const suspectMs = Math.min(limitMs / 2, Math.max(leastMs, (window.to - window.from) / 2))

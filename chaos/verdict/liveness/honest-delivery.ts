@@ -1,4 +1,5 @@
-// During an attack, the share `attack.timelyBlocks` of the honest blocks must reach the honest nodes within twice the usual time.
+// During an attack, the share `attack.timelyBlocks` of the honest blocks must reach the honest nodes within twice the
+// usual time.
 
 import type { AttackTally } from '../../../api/control/attack.ts'
 import { median, quantile } from '../../../foundation/math/statistics.ts'
@@ -65,7 +66,10 @@ export function honestDelivery(history: RunHistory, attack: AttackWindow): Check
   }
 }
 
-/** Returns the nodes that have no other reason to be late. Victims of an eclipse have time to recover, unless all nodes are victims. */
+/**
+ * Returns the nodes that have no other reason to be late. Victims of an eclipse have time to recover, unless all nodes
+ * are victims.
+ */
 function judgedNodes(history: RunHistory, { action, compiled, from }: AttackWindow): string[] {
   const disturbed = history.windows
     .filter(({ compiled: { traits } }) => disturbsNodes(traits) || skewsClocks(traits))
@@ -99,7 +103,10 @@ function usualDelay(deliveries: readonly Delivery[], share: number): number | un
   return quantile(delaysOf(arrived.filter(isUsual)), share)
 }
 
-/** Returns the deliveries of each block that the nodes made in the time, to each of the others that followed the chain by then. */
+/**
+ * Returns the deliveries of each block that the nodes made in the time, to each of the others that followed the chain
+ * by then.
+ */
 function deliveriesOf(history: RunHistory, nodes: readonly string[], time: TimeSpan): Delivery[] {
   return [...history.blocks.known.values()]
     .filter(({ maker = '', madeAt }) => nodes.includes(maker) && isWithin([time], madeAt))

@@ -51,8 +51,8 @@ export function findHungRequests(history: RunHistory, node: string): Map<string,
 }
 
 /**
- * Tells whether the node had answered such requests before this time, and some other nodes answered all of theirs in it.
- * A request that waits for a block takes as long as the backlog needs, but then it does so everywhere.
+ * Tells whether the node had answered such requests before this time, and some other nodes answered all of theirs in
+ * it. A request that waits for a block takes as long as the backlog needs, but then it does so everywhere.
  */
 function isAloneIn(node: string, operations: readonly Operation[], { from, to }: TimeSpan): boolean {
   const others = operations.filter(it => it.node !== node && from <= it.start && it.start < to)
@@ -61,7 +61,10 @@ function isAloneIn(node: string, operations: readonly Operation[], { from, to }:
   return hasAnswered && others.filter(it => !failing.has(it.node)).length >= REPEATS
 }
 
-/** Returns the stretches of a time in which the node answered none of these requests, and let several time out one after the other. */
+/**
+ * Returns the stretches of a time in which the node answered none of these requests, and let several time out one after
+ * the other.
+ */
 function unansweredTimes(operations: readonly Operation[], time: TimeSpan): TimeSpan[] {
   const inside = operations.filter(({ start, end }) => time.from <= start && end <= time.to)
   const stretches: TimeSpan[] = []

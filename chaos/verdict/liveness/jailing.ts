@@ -92,8 +92,9 @@ export function judgePunishment(history: RunHistory, punishment: Punishment): An
 }
 
 /**
- * Returns the misses in each window that can have caused the punishment. A chain may apply it up to a window later, as at the end of
- * an epoch, and it takes some blocks to change the set. Blocks from before the validator's last return do not count.
+ * Returns the misses in each window that can have caused the punishment. A chain may apply it up to a window later, as
+ * at the end of an epoch, and it takes some blocks to change the set. Blocks from before the validator's last return do
+ * not count.
  */
 function missesBefore(history: RunHistory, { name, height }: Punishment, { window }: DowntimeRule): Misses[] {
   const earlier = history.eras.filter(({ fromHeight }) => fromHeight < height)

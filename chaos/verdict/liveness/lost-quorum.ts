@@ -24,7 +24,10 @@ export function validatorCountText(history: RunHistory, names: ReadonlySet<strin
   return new Set(weights.values()).size > 1 ? `${count} (${share} of the weight)` : count
 }
 
-/** Says which of these nodes could vote at a time at which they lacked the quorum, and names the validators without a node. */
+/**
+ * Says which of these nodes could vote at a time at which they lacked the quorum, and names the validators without
+ * a node.
+ */
 export function lackOfQuorumText(history: RunHistory, names: ReadonlySet<string>, at: number): string {
   const isLacking = (weights: Weights): boolean => !votingPower(names, history.record.testnet, weights).hasQuorum
   const weights = validatorSetsIn(history, at).findLast(isLacking) ?? validatorsAt(history, at)
@@ -34,8 +37,9 @@ export function lackOfQuorumText(history: RunHistory, names: ReadonlySet<string>
 }
 
 /**
- * Returns since when the nodes that run to the end lack the quorum, with the answer that says so. It is undefined if the chain went on
- * without them, and if the weights of the file give them no quorum either, because `plan` warns of that.
+ * Returns since when the nodes that run to the end lack the quorum, with the answer that says so. It is undefined if
+ * the chain went on without them, and if the weights of the file give them no quorum either, because `plan` warns
+ * of that.
  */
 export const lostQuorumOf = oncePerHistory((history): { at: number; answer: Answer } | undefined => {
   const { record, terms, rounds, faults, lastRoundAt, deadline } = history

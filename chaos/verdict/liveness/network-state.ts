@@ -24,7 +24,10 @@ import {
 } from '../../model/chain/convergence.ts'
 import { isLasting } from '../../model/network/link-rules.ts'
 
-/** Says which nodes are silent, on another branch or behind. The `troubled` ones are silent, or have lost most of their peers. */
+/**
+ * Says which nodes are silent, on another branch or behind. The `troubled` ones are silent, or have lost most of
+ * their peers.
+ */
 export function stateOf(history: RunHistory, round: RunRound) {
   const { silent, digests } = round
   const groups = chainGroups(history, round)
@@ -66,7 +69,10 @@ export function stateOf(history: RunHistory, round: RunRound) {
   }
 }
 
-/** Returns the height at which a chain with instant finality stood still in the second half of the last fault, if it did. */
+/**
+ * Returns the height at which a chain with instant finality stood still in the second half of the last fault, if
+ * it did.
+ */
 export function haltedHeight({ record, rounds, faults, windows }: RunHistory): number | undefined {
   const lastGone = Math.max(...windows.flatMap(({ gone, compiled }) => (isLasting(compiled) ? [] : gone)))
   const { from, to } = windows.find(({ gone }) => gone === lastGone) ?? faultSpanOf({ faults })

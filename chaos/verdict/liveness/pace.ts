@@ -86,7 +86,8 @@ function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
   const hasPace = (gaps: readonly number[]): boolean => meanOf(gaps) * USUAL_PACE <= usualMs
   const isDoubted = (tests: readonly { readonly p: number }[]): boolean => tests.some(({ p }) => p < DOUBTED_BELOW)
   const slower = `the chain is slower since the heal: ${text}`
-  // Lateness that was there before the faults explains no difference. One late timer can inflate it, so only the margin of the test counts.
+  // Lateness that was there before the faults explains no difference. One late timer can inflate it, so only the margin
+  // of the test counts.
   const part = Math.min(1, partOf(time) / Math.max(partOf(steady), USUAL_PACE))
   // The next stage waits only for a rate that would fail if it stayed. A search keeps its machine late for minutes.
   const gapMs = Math.max(meanOf(after) || 0, (time.to - time.from) / (pace.made + 1))
@@ -115,7 +116,9 @@ function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
   return doubts('late-machine', `${slower}, but ${lateness}`, true)
 }
 
-/** Returns the longer of `intervalMs` and `scale` times the mean before the faults, for the validators that still work. */
+/**
+ * Returns the longer of `intervalMs` and `scale` times the mean before the faults, for the validators that still work.
+ */
 function usualIntervalMs(history: RunHistory, { time, before }: Pace, intervalMs: number, scale: number): number {
   const { record } = history
   const share = workingShare(history, time)
@@ -154,7 +157,8 @@ function testsOf(history: RunHistory, pace: Pace, part: number, scale: number) {
   const watchedMs = (time.to - time.from) * part * USUAL_PACE
   // A short baseline may be too uncertain for the first test, and the second assumes the scatter of a lottery.
   const isRegular = hasRotation(testnet) || testnet.blocks === 'leader'
-  // One slow proposer makes the blocks uneven, but not the rounds of turns. The baseline must have seen a whole round too.
+  // One slow proposer makes the blocks uneven, but not the rounds of turns. The baseline must have seen a whole
+  // round too.
   const turns = hasRotation(testnet) ? Math.max(1, validatorsAt(history).size) : 1
   const regular = isRegular ? ratioTest(afterMs / owedMs, before.length < turns ? after : batchMeans(after, turns)) : 1
   return [

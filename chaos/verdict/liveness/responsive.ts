@@ -75,7 +75,10 @@ export function checkResponsive(history: RunHistory): CheckResult {
   }
 }
 
-/** A node that restarts by itself for an upgrade must be back in the declared time, unless a fault stopped or slowed it meanwhile. */
+/**
+ * A node that restarts by itself for an upgrade must be back in the declared time, unless a fault stopped or slowed
+ * it meanwhile.
+ */
 function lateReturns(history: RunHistory, { name: node, answers, stops, slowed }: NodeTimeline): Answer[] {
   return history.halts.flatMap(({ from, to: dueAt, height, ...halt }) => {
     if (halt.node !== node || !halt.restartsItself) return []

@@ -210,7 +210,8 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
   const { record, blocks, windows, names } = history
   const { testnet, experiment } = record
   if (knowsNoMaker(history)) return { answers: [], gaps: [producerGap(history)] }
-  // A validator with duties that does not propose leaves empty slots. Where the clients name their owners, chance plays no part.
+  // A validator with duties that does not propose leaves empty slots. Where the clients name their owners, chance plays
+  // no part.
   if (testnet.blocks === 'duties' && emptySlots(history)?.every(({ at, node }) => at < since || node !== undefined))
     return { answers: [] }
   const turns = testnet.blocks === 'unknown' ? turnsBefore(history) : undefined
@@ -255,7 +256,8 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
     const rule = isRotation
       ? `its turn came ${Math.floor((count * weight) / total)} times`
       : `that is no chance (binomial test, p < ${FAILS_BELOW})`
-    // A late machine empties the slots of all validators, so only the blocks of the others show which turns it left them.
+    // A late machine empties the slots of all validators, so only the blocks of the others show which turns it
+    // left them.
     const certain = Math.min(count, (made * total) / Math.max(1, total - weight))
     const miss = { from, node: name, count, limit, certain }
     if (count > 0 && count >= limit) return [missedCount(history, miss, { text, evidence: [rule] })]

@@ -200,7 +200,10 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
   })
 }
 
-/** Returns, by node and hash, the validators without a node whose signatures a block with instant finality lacked on that node. */
+/**
+ * Returns, by node and hash, the validators without a node whose signatures a block with instant finality lacked on
+ * that node.
+ */
 function unsignedByOthers({ events, nodes, record }: RunHistory): Map<string, ReadonlySet<string>> {
   const keys = new Set(nodes.flatMap(({ name, validator }) => [name, validator]))
   const reports = record.testnet.finality === 'instant' ? events('block') : []

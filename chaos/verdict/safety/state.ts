@@ -89,7 +89,10 @@ function findOtherValidatorSets(history: RunHistory): Violation[] {
     return { round, at, node, set: last.set, isOfNextBlock: last.fromHeight > status.head.height, ...status.head }
   })
   if (new Set(reports.map(({ set }) => set)).size < 2) return []
-  /** Holds for each node the heads on which it has differed since it last agreed, each with the time at which that began. */
+  /**
+   * Holds for each node the heads on which it has differed since it last agreed, each with the time at which
+   * that began.
+   */
   const streaks = new Map<string, { readonly first: Violation; readonly heads: Map<string, number> }>()
   const found = new Set<Violation>()
   for (const onOneHead of groupByKey(reports, ({ round, hash }) => `${round} ${hash}`).values()) {

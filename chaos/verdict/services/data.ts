@@ -43,7 +43,10 @@ export function judgeData(
   const readings = all.filter(({ at }) => at >= from)
   const last = required(readings.at(-1), 'the last reading of a service')
   const { service: name, node } = last
-  /** Returns the answer of the node that the service agrees with. Without a height in the requests, it may be a little older. */
+  /**
+   * Returns the answer of the node that the service agrees with. Without a height in the requests, it may be a
+   * little older.
+   */
   const matchOf = (reading: RecordedReading) => {
     const { at, comparison } = reading
     const earlier = all.filter(other => other.at >= Math.max(since, at - lagMs) && other.at < at)

@@ -93,8 +93,9 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
 }
 
 /**
- * Returns the gap of a Compose service that does not run steadily even without a fault, so that no fault is to blame for its ends.
- * The Testnet promises nothing about such a service, but an experiment that selects it is meant to test it.
+ * Returns the gap of a Compose service that does not run steadily even without a fault, so that no fault is to blame
+ * for its ends. The Testnet promises nothing about such a service, but an experiment that selects it is meant to
+ * test it.
  */
 function findUnsteadiness({ record, injecting, before }: RunHistory, name: string): Gap | undefined {
   const early = record.exits?.find(({ node, at, askedBy }) => node === name && at < injecting && !askedBy)
@@ -141,7 +142,10 @@ function goalOf({ rounds, deadline, record }: RunHistory, readings: readonly Rec
   return { goal, dueAt: Math.max(deadline, reachedAt + followsWithinMs(record.testnet)) }
 }
 
-/** Returns an answer if the service stands still at the end while its node goes on. `readings` begin where it had caught up. */
+/**
+ * Returns an answer if the service stands still at the end while its node goes on. `readings` begin where it had
+ * caught up.
+ */
 function judgeStall(
   { rounds, record }: RunHistory,
   serviceHistory: RunHistory,

@@ -52,7 +52,10 @@ function judgeErrors<O extends Operation>(history: RunHistory, all: readonly O[]
   return judgeLastingErrors(history, tries, kind)
 }
 
-/** Judges the reads of the newest state. No chain promises older states, and an API may refuse a key that does not exist. */
+/**
+ * Judges the reads of the newest state. No chain promises older states, and an API may refuse a key that does
+ * not exist.
+ */
 export function judgeReadErrors(history: RunHistory, reads: readonly OperationOf<'read'>[]): Answer[] {
   if (reads.every(isAnswered)) return []
   const knownSince = new Map<string, number>()
@@ -95,7 +98,9 @@ export function judgeLookupErrors(history: RunHistory): Answer[] {
   })
 }
 
-/** Judges the queries of events in the blocks that a node must index. A group of nodes may limit the width of a range. */
+/**
+ * Judges the queries of events in the blocks that a node must index. A group of nodes may limit the width of a range.
+ */
 export function judgeEventErrors(history: RunHistory, queries: readonly OperationOf<'events'>[]): Answer[] {
   const tree = blockTreeOf(history)
   const groupOf = (node: string) => history.nodeOf(node)?.group
@@ -141,7 +146,10 @@ export function judgeSendErrors(history: RunHistory): Answer[] {
   })
 }
 
-/** Tells whether the node has refused the next transaction of an account that had worked, and never took one in its place. */
+/**
+ * Tells whether the node has refused the next transaction of an account that had worked, and never took one in
+ * its place.
+ */
 function blocksItsAccount(history: RunHistory, send: OperationOf<'send'>): boolean {
   const { node, outcome, spends, follows, isReplacement } = send
   if (outcome !== 'failed' || spends === undefined || follows === undefined || isReplacement) return false

@@ -46,7 +46,9 @@ export class KeyWrites {
   /** The heights of `values`, the lowest first. They are listed on demand, when all writes are known. */
   #heights: number[] | undefined
 
-  /** Tells whether this is the last recorded value at some height of a range. Before its first write, a key has none. */
+  /**
+   * Tells whether this is the last recorded value at some height of a range. Before its first write, a key has none.
+   */
   wasLastWritten(value: string | null, low: number, high: number): boolean {
     if (this.movements.length > 0) return false
     if (this.values.size === 0) return value === null && this.#hasRefusedWrite

@@ -116,7 +116,10 @@ function findFunds(history: RunHistory, { changes = [], cost, start }: Send): st
   return `${payer} had at least ${floor.amount}, and needed at most ${needed}`
 }
 
-/** Returns the least that each key can have had since the first read that showed funds: those funds, less all its payments. */
+/**
+ * Returns the least that each key can have had since the first read that showed funds: those funds, less all
+ * its payments.
+ */
 const floorsOf = oncePerHistory(history => {
   const floors = new Map<string, { amount: bigint; since: number }>()
   for (const { key, value = null, end } of operationsByKind(history).read ?? []) {

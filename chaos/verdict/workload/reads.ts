@@ -35,7 +35,9 @@ interface LearnedBase {
 
 export const checkReads = oncePerHistory(judgeReads)
 
-/** `oddAroundRestarts` counts the reads that looked wrong while the head of their node was unknown. They prove nothing. */
+/**
+ * `oddAroundRestarts` counts the reads that looked wrong while the head of their node was unknown. They prove nothing.
+ */
 function judgeReads(history: RunHistory): CheckResult & { readonly oddAroundRestarts?: number } {
   const { read: all = [], events = [] } = operationsByKind(history)
   const { freshReads, receiptsShowFees = true } = history.record.testnet
@@ -168,7 +170,9 @@ class ReadJudge {
     this.shownUpTo.set(key, Math.max(height ?? low, this.shownUpTo.get(key) ?? 0))
   }
 
-  /** Tells whether the key pays fees that the chain does not promise to show. A remark says that those are not checked. */
+  /**
+   * Tells whether the key pays fees that the chain does not promise to show. A remark says that those are not checked.
+   */
   #hasHiddenFees({ key }: Read): boolean {
     const { receiptsShowFees = true } = this.#history.record.testnet
     return !receiptsShowFees && this.#writesTo(key).movements.some(({ feeLimit }) => feeLimit !== 0n)
@@ -249,7 +253,10 @@ class ReadJudge {
     return isForking && writes.isUnsettled(end, settled) && this.#isWithinReach(read, range, settled)
   }
 
-  /** Tells whether the transactions above the settled height can take an amount from a recorded state to the value that was read. */
+  /**
+   * Tells whether the transactions above the settled height can take an amount from a recorded state to the value that
+   * was read.
+   */
   #isWithinReach(read: Read, range: HeadRange, settled: number): boolean {
     const { key, value, end } = read
     const seen = this.#parse(key, value)

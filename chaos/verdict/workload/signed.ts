@@ -1,4 +1,5 @@
-// Compares what a block has executed with what Trellis has signed. The node's own account of a transaction proves nothing.
+// Compares what a block has executed with what Trellis has signed. The node's own account of a transaction
+// proves nothing.
 
 import type { BlockResults, OperationOf } from '../../../api/workload/operations.ts'
 import { sumByKey } from '../../history/workload/replay.ts'

@@ -67,7 +67,8 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const gap = answers.every(({ holds }) => holds) && (isUseless ? uselessTransactions : findGap(history, counts))
   if (gap) {
     const isOpen = count(undecided) > 0
-    // The workload replaces what a mempool has lost, and then gets through. Until then, all its accounts may be waiting.
+    // The workload replaces what a mempool has lost, and then gets through. Until then, all its accounts may
+    // be waiting.
     const isJammed = count(replaced) > 0 && counts.lastSuccessSentAt < faults.to && !record.workload?.stopped
     // For a pass, a limit of the user must be measured, and a load that the file asks for must have begun.
     const isOwed = lostTransactions !== undefined || (sent === 0 && record.testnet.load.rate && record.workload?.rate)
@@ -230,7 +231,8 @@ function judgeGroup(history: RunHistory, group: FilledGroup<MissingTransaction>)
     return missedLimit(history, miss, say(`${state} after ${span(to - from)} (\`heal.includedWithin\`)`))
   }
   const lastSentAt = required(group.at(-1), 'the last transaction of a group').send.start
-  // A transaction may have gone with its node, its only receiver or its block. The last one of the group has the fewest such excuses.
+  // A transaction may have gone with its node, its only receiver or its block. The last one of the group has the fewest
+  // such excuses.
   const causes = {
     arose: { from: lastSentAt, to: lastRoundAt },
     premises: ['calm', 'chain'] as const,

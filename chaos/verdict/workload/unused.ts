@@ -1,4 +1,5 @@
-// The nodes and accounts that the workload could no longer use. They leave no failed operation, so the verdict names them.
+// The nodes and accounts that the workload could no longer use. They leave no failed operation, so the verdict
+// names them.
 
 import type { Gap } from '../../../api/results/verdict.ts'
 import { plural } from '../../../foundation/text/format.ts'

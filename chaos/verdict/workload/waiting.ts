@@ -183,7 +183,8 @@ const excusesAt = oncePerNode((history, name): [LossExcuse, TimeSpan[]][] => {
   const reorgs = atReceivers(history.events('reorg')).map(({ event: { at } }) => ({ from: at, to: at }))
   const relays = mayRelay(history, name)
   const isOnce = offersTransactionsOnce && experiment.heal.includedWithinMs === undefined
-  // No run demands that a mempool keeps a transaction for longer. A chain that drops one sooner says so in `losesTransactionsOn`.
+  // No run demands that a mempool keeps a transaction for longer. A chain that drops one sooner says so
+  // in `losesTransactionsOn`.
   const jumps = timeJumps.flatMap(({ at, byMs }) => (byMs >= LONGEST_OBSERVE_MS ? { from: at, to: at } : []))
   const poolsFull = () => (relays ? fullPools(history) : atReceivers(fullPools(history)))
   const withoutOffer = () => (relays ? anyTrouble(history) : ends)

@@ -46,7 +46,10 @@ export class AnswerBook {
     return { agreed, ...(differed > 0 && { differed }), ...(differences.length > 0 && { differences }) }
   }
 
-  /** Returns the earlier answer of the same build to the same kind of request. Without one, it keeps this answer and returns all others. */
+  /**
+   * Returns the earlier answer of the same build to the same kind of request. Without one, it keeps this answer and
+   * returns all others.
+   */
   #findEarlier(subject: string, given: GivenAnswer): readonly GivenAnswer[] {
     const known = this.#earliest.get(subject) ?? this.#latest.get(subject) ?? []
     const alike = known.filter(({ kind, build }) => kind === given.kind && build === given.build)

@@ -72,7 +72,9 @@ export class SurveyPlan {
     return this.#unreviewed.size > 0
   }
 
-  /** Returns the blocks for the next call: those that are new to the node with their hashes, and the heights to repeat. */
+  /**
+   * Returns the blocks for the next call: those that are new to the node with their hashes, and the heights to repeat.
+   */
   next({ now, settled, startedAt }: SettledChain, scope: SurveyScope) {
     const { stride, fromHeight, heights, isHealing, rng } = scope
     const isSettled = (height: number): boolean => {

@@ -47,7 +47,10 @@ export class GeneratorOpening {
     return this.#failures.size === 0
   }
 
-  /** Takes the next step at the best node that is left, if it has the newest blocks. Returns the generator once it is ready. */
+  /**
+   * Takes the next step at the best node that is left, if it has the newest blocks. Returns the generator once it
+   * is ready.
+   */
   async step(nodes: readonly SendingNode[]): Promise<ReadyGenerator | undefined> {
     const { run, options, maySpend, spend, signal } = this.#parts
     const [best] = this.#failures

@@ -1,4 +1,5 @@
-// The last step of `trellis chaos run`: it prints the verdict or the table, sets the exit code, and says where to find more.
+// The last step of `trellis chaos run`: it prints the verdict or the table, sets the exit code, and says where to
+// find more.
 
 import type { ComparedRun } from '../../../api/results/verdict.ts'
 import { compare, valuesText } from '../../../chaos/report/comparison.ts'

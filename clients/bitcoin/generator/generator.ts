@@ -168,7 +168,9 @@ export class BitcoinGenerator implements TransactionGenerator {
     })
   }
 
-  /** Returns all coins of an account, with a new one if they run low. Returns undefined while it has a pending payment. */
+  /**
+   * Returns all coins of an account, with a new one if they run low. Returns undefined while it has a pending payment.
+   */
   async #allInputs(account: CoinAccount): Promise<PaymentInput[] | undefined> {
     if (account.hasPendingAt(this.#chain.height)) return undefined
     this.#reserve ??= new CoinReserve(this.#rpc, this.#chain.height * ACCOUNTS)

@@ -1,4 +1,5 @@
-// The content of a Bitcoin draft, once its placeholders are filled. docs/guides/transactions.md explains it to users. Pure.
+// The content of a Bitcoin draft, once its placeholders are filled. docs/guides/transactions.md explains it to
+// users. Pure.
 import { z } from 'zod'
 import { scriptNames } from './scripts.ts'
 

@@ -1,5 +1,5 @@
-// The types of generated payments, and the sequence of drafts that exercises each. A sequence begins with the coins of one
-// account and returns them to it. It refers to no other sequence, so `shrink` can remove the rest. Pure.
+// The types of generated payments, and the sequence of drafts that exercises each. A sequence begins with the coins of
+// one account and returns them to it. It refers to no other sequence, so `shrink` can remove the rest. Pure.
 import type { Draft } from '../../../api/workload/generator.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'
 import { type InputSettings, UNCONFIRMED_ID } from './notation.ts'

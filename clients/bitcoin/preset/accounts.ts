@@ -1,4 +1,5 @@
-// The keys that the starting blocks of a Bitcoin testnet fund for applications. They are public, and the same in every testnet. Pure.
+// The keys that the starting blocks of a Bitcoin testnet fund for applications. They are public, and the same in every
+// testnet. Pure.
 import { secp256k1 } from '@noble/curves/secp256k1.js'
 import { createBase58check } from '@scure/base'
 import { crypto, opcodes, script } from 'bitcoinjs-lib'

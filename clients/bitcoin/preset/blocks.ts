@@ -23,7 +23,10 @@ const RUN_COINS = 512
 /** The remaining outputs of the first block are for generated payments. */
 export const SPARE_COINS = SMALL_COINS - RUN_COINS
 
-/** The second block has the other coins that can be spent from the start: 10 BTC for applications, and 40 BTC for the load. */
+/**
+ * The second block has the other coins that can be spent from the start: 10 BTC for applications, and 40 BTC for
+ * the load.
+ */
 const ACCOUNT_VALUE = 100_000_000n
 const LOAD_COINS = 512
 const LOAD_VALUE = 7_800_000n

@@ -80,7 +80,8 @@ export const btcd: GoPreset = {
   isTriggered: true,
   program: 'btcd',
   promises: () => ({
-    // The report is in utreexod, which is derived from btcd. findings/btcd-keeps-synced-transactions-in-its-mempool.sh shows the bug in btcd itself.
+    // The report is in utreexod, which is derived from btcd. findings/btcd-keeps-synced-transactions-in-its-mempool.sh
+    // shows the bug in btcd itself.
     knownBugs: [
       { symptom: 'confirmed-in-mempool', versions: ['v0.26'], issue: 'https://github.com/utreexo/utreexod/pull/405' },
     ],

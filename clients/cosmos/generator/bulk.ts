@@ -12,7 +12,10 @@ import { textAt } from './codec.ts'
 
 /** With this much padding, a request stays well below the default of `rpc.max_body_bytes`. */
 const MAX_PADDING_BYTES = 128 * 1_024
-/** The SDK skips an unknown field whose number has the bit of 1,024 (its ADR 20). The last three bits say that bytes follow. */
+/**
+ * The SDK skips an unknown field whose number has the bit of 1,024 (its ADR 20). The last three bits say that
+ * bytes follow.
+ */
 const PADDING_TAG = (1_100 << 3) | 2
 /** This is the default of the auth module. */
 const USUAL_GAS_PER_BYTE = 10

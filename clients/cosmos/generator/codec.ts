@@ -73,7 +73,9 @@ function nanosecondsOf(text: string): bigint | undefined {
   return Number.isNaN(ms) ? undefined : BigInt(ms) * 1_000_000n
 }
 
-/** Reads digits, or a time with the unit in which the field counts from the epoch, such as `2027-01-04T10:00:00Z in ns`. */
+/**
+ * Reads digits, or a time with the unit in which the field counts from the epoch, such as `2027-01-04T10:00:00Z in ns`.
+ */
 function integerOf(text: string): string | undefined {
   if (/^-?\d+$/.test(text)) return text
   const [, time = '', unit = 's'] = /^(\S+) in (s|ms|ns)$/.exec(text) ?? []

@@ -84,7 +84,10 @@ export function* clientSettings({ account, codec }: ScriptParts): MessageScript 
   yield step('ibc.core.client.v1.MsgDeleteClientCreator', client)
 }
 
-/** Creates a client of an imaginary chain, opens a connection from each side and a channel, and lets that chain close it. */
+/**
+ * Creates a client of an imaginary chain, opens a connection from each side and a channel, and lets that chain
+ * close it.
+ */
 export function* imaginaryCounterparty({ account, codec, shownBy }: ScriptParts): MessageScript {
   const signer = `{account.${account}}`
   const chain = new ImaginaryChain(codec)

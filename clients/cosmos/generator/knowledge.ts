@@ -171,7 +171,9 @@ export class Knowledge {
     return slot.form === 'integer' && this.#bestIdAffinity(module, slot) >= 0.5
   }
 
-  /** Returns how well a known value suits the slot. An id of another kind may work by chance, but not on a new chain. */
+  /**
+   * Returns how well a known value suits the slot. An id of another kind may work by chance, but not on a new chain.
+   */
   fitOf(module: string, slot: ValueSlot, seen: ValueSlot): number {
     const fit = affinity(slot, seen)
     if (fit === 0 || !isSerial(seen)) return fit

@@ -123,7 +123,10 @@ const planOf = (attempt: Attempt): Plan => ({ from: attempt.signer, attempts: [a
 const otherAccount = (chance: Chance, account: number): number =>
   1 + ((account + chance.whole(0, SIGNING_ACCOUNTS - 2)) % SIGNING_ACCOUNTS)
 
-/** Returns the questions of the words that the attempt has made up as keys of a new subject. The same words would be duplicates now. */
+/**
+ * Returns the questions of the words that the attempt has made up as keys of a new subject. The same words would be
+ * duplicates now.
+ */
 function chosenKeysOf({ fillings }: Attempt, made: Subject | undefined): string[] {
   const taken = made?.changes === 0 ? made.ownKeys.map(({ text }) => text) : []
   return fillings.flatMap(({ question, name, text = '', slot }) =>
@@ -490,7 +493,10 @@ export class MessagePlanner {
     pickWeighted(chance, arrangements, ([weight]) => weight)?.[1]()
   }
 
-  /** Returns similar messages, most of them by other accounts: several bids on one auction, or auctions that end together. */
+  /**
+   * Returns similar messages, most of them by other accounts: several bids on one auction, or auctions that
+   * end together.
+   */
   #repetitions({ call, subject, fields, signer }: Attempt): Attempt[] {
     const chance = this.#chance
     const isOpen = this.#parts.knowledge.mayAnybodySend(call)
@@ -501,7 +507,9 @@ export class MessagePlanner {
     })
   }
 
-  /** Returns further messages of the module about the same subject, or about the one that the first message will make. */
+  /**
+   * Returns further messages of the module about the same subject, or about the one that the first message will make.
+   */
   #followers(first: Attempt, count: number, signer?: number): Attempt[] {
     const given = this.#parts.knowledge.givenBy(first)
     const subject = subjectMadeBy({ ...first, subject: undefined, given, shown: [] }, first.subject)

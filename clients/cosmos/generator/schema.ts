@@ -2,8 +2,8 @@
 import protobuf from 'protobufjs'
 
 /**
- * The parts of google/protobuf/descriptor.proto that Trellis reads. The options of gogoproto, cosmos_proto and cosmos.msg
- * are extensions, which other readers drop. Here they are plain fields with the same numbers.
+ * The parts of google/protobuf/descriptor.proto that Trellis reads. The options of gogoproto, cosmos_proto and
+ * cosmos.msg are extensions, which other readers drop. Here they are plain fields with the same numbers.
  */
 const DESCRIPTORS = `
   syntax = "proto2";

@@ -60,8 +60,8 @@ function valuesOfResponses(codec: ProtoCodec, data: string): SlotValue[][] {
 }
 
 /**
- * Returns the values of each message. The first value of a name wins, and the response comes before the events. The names
- * of the second message begin with `message2.`, and so on.
+ * Returns the values of each message. The first value of a name wins, and the response comes before the events. The
+ * names of the second message begin with `message2.`, and so on.
  */
 export function shownValuesOf(
   codec: ProtoCodec,

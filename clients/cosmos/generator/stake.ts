@@ -1,5 +1,5 @@
-// Keeps the stake of the generator's accounts so small that it changes no voting power. Their own validators, which have no
-// node, then never enter the set, and the real ones keep their shares of the quorum. Pure.
+// Keeps the stake of the generator's accounts so small that it changes no voting power. Their own validators, which
+// have no node, then never enter the set, and the real ones keep their shares of the quorum. Pure.
 import type { DraftValue } from '../../../api/workload/generator.ts'
 import { USUAL_STAKE } from '../preset/accounts.ts'
 import { asItems, isFields, isTyped, type MessageFields, objectsIn } from './codec.ts'

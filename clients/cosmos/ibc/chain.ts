@@ -67,7 +67,10 @@ export class IbcChain {
     })
   }
 
-  /** Resolves when the node has taken a transfer of the staking denomination into its mempool. `timesOutAt` is in the chain's time. */
+  /**
+   * Resolves when the node has taken a transfer of the staking denomination into its mempool. `timesOutAt` is in the
+   * chain's time.
+   */
   send(
     variables: ChainVariables,
     order: { channel: string; receiver: string; amount: number; timesOutAt: number },

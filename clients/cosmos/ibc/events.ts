@@ -1,4 +1,5 @@
-// Reads what a transaction did to IBC packets. Payments are taken from the events of the bank, not from what IBC says it paid. Pure.
+// Reads what a transaction did to IBC packets. Payments are taken from the events of the bank, not from what IBC says
+// it paid. Pure.
 
 import { z } from 'zod'
 import { tryParseJson } from '../../../foundation/json/json.ts'

@@ -79,8 +79,8 @@ export function ibcRouteOpener() {
 }
 
 /**
- * Returns the transfers of this run by their sequence. Any other packet is listed only while it is pending, because middleware may
- * pay it to somebody else than its receiver.
+ * Returns the transfers of this run by their sequence. Any other packet is listed only while it is pending, because
+ * middleware may pay it to somebody else than its receiver.
  */
 export function transfersIn(
   steps: readonly PacketStep[],

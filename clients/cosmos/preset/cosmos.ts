@@ -27,7 +27,10 @@ export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'l
 
 /** Transfers are sent in batches of this size, because an HTTP request costs both ends more than the calls in it. */
 export const TRANSFERS_PER_REQUEST = 64
-/** Without this file a validator could sign a second block of a height. It is outside `data`, which operators replace as a whole. */
+/**
+ * Without this file a validator could sign a second block of a height. It is outside `data`, which operators replace as
+ * a whole.
+ */
 const LAST_SIGNATURE = 'config/priv_validator_state.json'
 /**
  * A node keeps its ten newest snapshots, because a peer that has chosen one may be cut off for a while before it gets
@@ -154,7 +157,8 @@ function settingsOf(
   { proxy_app: _, ...config }: Fields,
 ) {
   const { host, api, grpc, rest } = listen
-  // The REST server of SDK 0.47 looks for gRPC on 127.0.0.1. A node with a namespace of its own can have that address too.
+  // The REST server of SDK 0.47 looks for gRPC on 127.0.0.1. A node with a namespace of its own can have that
+  // address too.
   const grpcHost = outerHost === undefined ? host : '0.0.0.0'
   const own = {
     priv_validator_state_file: LAST_SIGNATURE,

@@ -15,7 +15,10 @@ export function evmDenomOf({ app_state: state }: CosmosGenesis, appConfig: strin
   return String(valueAt(state, ['evm', 'params', 'evm_denom']) ?? state.staking.params.bond_denom)
 }
 
-/** Returns the genesis with metadata for the coin, unless it has some. The EVM reads its decimals there, and `init` may write none. */
+/**
+ * Returns the genesis with metadata for the coin, unless it has some. The EVM reads its decimals there, and `init` may
+ * write none.
+ */
 export function withCoinMetadata(genesis: CosmosGenesis, base: string): CosmosGenesis {
   const listed = genesis.app_state.bank.denom_metadata ?? []
   if (listed.some(each => each.base === base)) return genesis

@@ -151,7 +151,9 @@ function withAdded(balances: ExportedState['bank']['balances'], address: string,
   ]
 }
 
-/** Replaces the addresses of consensus keys, by which these modules know a validator. `renamed` has their bytes in hex. */
+/**
+ * Replaces the addresses of consensus keys, by which these modules know a validator. `renamed` has their bytes in hex.
+ */
 function withConsensusAddresses(modules: object, renamed: ReadonlyMap<string, string>): object {
   const text = JSON.stringify(modules).replaceAll(/(?<=")[a-z0-9]+cons1[a-z0-9]{38}(?=")/g, old => {
     const { prefix = '', words = [] } = bech32.decodeUnsafe(old) ?? {}

@@ -82,7 +82,10 @@ function usualPeriods(initial: ConfigLayer): ConfigLayer {
   return { app_state: Object.fromEntries(modules.map(([name, params]) => [name, { params }])) }
 }
 
-/** Returns a voting period that a run can wait for, if the chain has governance. The SDK demands that an expedited one is shorter. */
+/**
+ * Returns a voting period that a run can wait for, if the chain has governance. The SDK demands that an expedited one
+ * is shorter.
+ */
 function shortVotes(initial: ConfigLayer, fields: ConfigLayer): ConfigLayer {
   const param = (genesis: ConfigLayer, name: string) => valueAt(genesis, ['app_state', 'gov', 'params', name])
   if (!param(initial, 'voting_period')) return {}

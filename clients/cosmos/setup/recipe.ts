@@ -1,5 +1,5 @@
-// Makes the genesis of a Cosmos SDK chain with the chain's own program, which alone knows its modules, addresses and defaults. The
-// nodes also get its default configuration, and a keyring with the keys of all operators.
+// Makes the genesis of a Cosmos SDK chain with the chain's own program, which alone knows its modules, addresses and
+// defaults. The nodes also get its default configuration, and a keyring with the keys of all operators.
 
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
@@ -37,9 +37,14 @@ const MINIMUM_PRICES = /^minimum-gas-prices *= *"(.*)"/m
 const MAX_EXPORT_MEBIBYTES = 60
 /** Each account gets this many times the stake, which is a thousand times the largest weight. */
 const BALANCE_STAKES = 1_000_000_000n
-/** In a chain that begins above height 1, the gas of a gentx is metered. With cosmos/evm it exceeds the default of 200,000. */
+/**
+ * In a chain that begins above height 1, the gas of a gentx is metered. With cosmos/evm it exceeds the default
+ * of 200,000.
+ */
 const GENTX_GAS = 1_000_000
-/** `init` takes about a second. A program that needs much longer has probably taken the arguments for something else. */
+/**
+ * `init` takes about a second. A program that needs much longer has probably taken the arguments for something else.
+ */
 const INIT_WITHIN_MS = 10_000
 const KEYRING = ['--keyring-backend', 'test']
 

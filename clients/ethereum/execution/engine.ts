@@ -132,7 +132,10 @@ export class ExecutionEngine implements ExecutionPort {
     this.#started = this.chosen = undefined
   }
 
-  /** Builds a payload without `engine_getPayload`, which returns an empty block unless the client was given enough time (ADR 25). */
+  /**
+   * Builds a payload without `engine_getPayload`, which returns an empty block unless the client was given enough time
+   * (ADR 25).
+   */
   async build({ parent, producer, timestamp, maxBytes }: PayloadRequest): Promise<Payload | undefined> {
     const below = await this.#headerOf(parent)
     // The time of a fork at a height is in the past, so the blocks below it count seconds from the genesis (ADR 21).
@@ -230,15 +233,18 @@ export class ExecutionEngine implements ExecutionPort {
     if (Number(blockNumber) > 0) return
     const newest = await this.#newestStored()
     if (!newest) return
-    // A crash has left geth with blocks and only the state of the genesis. It takes that for an unfinished snap sync, and executes
-    // no new block until it has started with a later state (eth/downloader/syncmode.go, ADR 25). It executes all
-    // its blocks first, so that it keeps them.
+    // A crash has left geth with blocks and only the state of the genesis. It takes that for an unfinished snap sync,
+    // and executes no new block until it has started with a later state (eth/downloader/syncmode.go, ADR 25). It
+    // executes all its blocks first, so that it keeps them.
     await this.#moveHead(newest)
     await this.#restart()
     await this.#confirmHead()
   }
 
-  /** Returns the hash of the newest block of the chain that the client has stored, which may be above its head; undefined if it has only the genesis. */
+  /**
+   * Returns the hash of the newest block of the chain that the client has stored, which may be above its head;
+   * undefined if it has only the genesis.
+   */
   async #newestStored(): Promise<string | undefined> {
     const isMissing = async (height: number): Promise<boolean> =>
       (await this.#rpc.ask(ethereumBlock.nullable(), 'eth_getBlockByNumber', quantity(height), false)) === null

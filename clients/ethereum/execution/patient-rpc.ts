@@ -1,5 +1,5 @@
-// Repeats each call until the execution client answers it. The chain cannot skip a call, and a timeout says nothing about a block:
-// the client may be starting, or a fault may have paused both processes.
+// Repeats each call until the execution client answers it. The chain cannot skip a call, and a timeout says nothing
+// about a block: the client may be starting, or a fault may have paused both processes.
 import type { z } from 'zod'
 import { pause } from '../../../foundation/async/pause.ts'
 import { steadyNow } from '../../../runtime/clock.ts'

@@ -1,5 +1,5 @@
-// A payload in a block of Trellis is the JSON of an `ExecutionPayloadV3`, with the two lists that `engine_newPayloadV4` takes beside it
-// (execution-apis, engine/prague.md). Before Prague it has no `executionRequests`. Pure.
+// A payload in a block of Trellis is the JSON of an `ExecutionPayloadV3`, with the two lists that `engine_newPayloadV4`
+// takes beside it (execution-apis, engine/prague.md). Before Prague it has no `executionRequests`. Pure.
 import { sha256 } from '@noble/hashes/sha2.js'
 import { keccak_256 } from '@noble/hashes/sha3.js'
 import { bytesToHex } from '@noble/hashes/utils.js'

@@ -1,5 +1,5 @@
-// Leads a geth without a state through its snap sync. The node names a block that another geth shows as finalized, as a consensus
-// client does after a checkpoint sync, and geth downloads blocks and state from its own peers (ADR 25).
+// Leads a geth without a state through its snap sync. The node names a block that another geth shows as finalized, as a
+// consensus client does after a checkpoint sync, and geth downloads blocks and state from its own peers (ADR 25).
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
@@ -50,7 +50,10 @@ export class SnapSync {
     this.base = existsSync(this.#file) ? Number(readFileSync(this.#file, 'utf8')) : 0
   }
 
-  /** Resolves once geth has a state to go on from, however long that takes. Rejects after `stop`, and when `askHeight` does. */
+  /**
+   * Resolves once geth has a state to go on from, however long that takes. Rejects after `stop`, and when
+   * `askHeight` does.
+   */
   async run(askHeight: () => Promise<number>): Promise<void> {
     const height = await askHeight()
     // After a crash geth may be back at its pivot, from where it executes the blocks of its node.

@@ -16,8 +16,9 @@ const BURNER = '0xfe'
 /** Before its first instruction, a creation needs at most this many times the gas of a payment. */
 const CREATION_FACTOR = 3n
 /**
- * Each full block raises the base fee by an eighth. The filler stops paying at this multiple of the first price, which is
- * far below the one at which the transfers pause. From then on, full blocks take turns with blocks that have no filler.
+ * Each full block raises the base fee by an eighth. The filler stops paying at this multiple of the first price, which
+ * is far below the one at which the transfers pause. From then on, full blocks take turns with blocks that have
+ * no filler.
  */
 const MAX_RISE = 16n
 

@@ -63,8 +63,8 @@ export class ChainFeatures {
   }
 
   /**
-   * Tries the instructions and precompiles that were missing so far. If one has appeared, a fork has come, and it tries the
-   * missing types of transactions too. Rejects if the node does not answer, and keeps what it has found.
+   * Tries the instructions and precompiles that were missing so far. If one has appeared, a fork has come, and it tries
+   * the missing types of transactions too. Rejects if the node does not answer, and keeps what it has found.
    */
   async probe(terms: ProbeTerms): Promise<void> {
     await this.#measureGas()

@@ -1,5 +1,5 @@
-// The generator of transactions for any client with the API of Ethereum (ADR 22). It funds its accounts and finds out what
-// the chain has. From then on an `EthereumSession` does the work.
+// The generator of transactions for any client with the API of Ethereum (ADR 22). It funds its accounts and finds out
+// what the chain has. From then on an `EthereumSession` does the work.
 
 import type {
   Draft,

@@ -1,4 +1,5 @@
-// The team's own contracts: their functions as types of transactions, and the encoding of calls, results and events. Pure.
+// The team's own contracts: their functions as types of transactions, and the encoding of calls, results and
+// events. Pure.
 
 import { createContract, events } from 'micro-eth-signer/abi.js'
 import { z } from 'zod'

@@ -83,7 +83,8 @@ export function ethereumCommitments(
     addHash('receiptsRoot', () =>
       trieRoot(receipts.map((each, index) => encodeReceipt(each, required(transactions[index], 'transaction', index)))),
     )
-    // An EVM inside another chain has transactions that its API does not list. They add bits to the filter, and use gas.
+    // An EVM inside another chain has transactions that its API does not list. They add bits to the filter, and
+    // use gas.
     if (receipts.some(({ logs }) => Object(logs).length > 0))
       add('logsBloom', () => [
         bloomText(number(block.logsBloom)),

@@ -1,5 +1,5 @@
-// Reads receipts, balances, nonces, storage and logs, and works out from the transactions of a block what they must have
-// changed.
+// Reads receipts, balances, nonces, storage and logs, and works out from the transactions of a block what they must
+// have changed.
 
 import { hash as digest } from 'node:crypto'
 import { z } from 'zod'

@@ -137,7 +137,10 @@ export class EthereumSender {
   }
 }
 
-/** Returns the result of a call that was to send a transaction. `isRefusal` says which errors of the client are definite. */
+/**
+ * Returns the result of a call that was to send a transaction. `isRefusal` says which errors of the client
+ * are definite.
+ */
 export function resultOfError(error: unknown, isRefusal: (reason: string) => boolean): SendResult {
   const { message: reason } = error as Error
   const { isUnjudged } = unjudgedAfter(error)

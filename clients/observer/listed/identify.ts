@@ -60,7 +60,8 @@ export async function createReader(config: ObservedNode, signal: AbortSignal): P
 }
 
 /**
- * Returns what the node says of itself, as soon as it answers. `readKeyFile` returns the text of its file in `containers.keyFiles`.
+ * Returns what the node says of itself, as soon as it answers. `readKeyFile` returns the text of its file
+ * in `containers.keyFiles`.
  * @throws NotIdentified, or the reason of the signal
  */
 export async function identifyNode(

@@ -1,4 +1,5 @@
-// The observer of one selected pod. It starts blank: the operator sends it the Testnet, and the address of the pod (ADR 28).
+// The observer of one selected pod. It starts blank: the operator sends it the Testnet, and the address of the pod
+// (ADR 28).
 
 import { json, Router } from 'express'
 import pLimit from 'p-limit'

@@ -1,4 +1,5 @@
-// What `trellis init` finds out about a chain with a standard API, beyond what its reader reports. Nothing here changes the chain.
+// What `trellis init` finds out about a chain with a standard API, beyond what its reader reports. Nothing here changes
+// the chain.
 import type { ObservedNode } from '../observed-node.ts'
 
 /** The kinds of consensus that `init` tells apart. sdk/init/questions.ts has the promises of each. */
@@ -25,7 +26,10 @@ export interface KnownSecret {
   readonly origin: string
 }
 
-/** Who can pay for the workload: accounts whose keys are known, the node with its own keys, or nobody because nothing is charged. */
+/**
+ * Who can pay for the workload: accounts whose keys are known, the node with its own keys, or nobody because nothing
+ * is charged.
+ */
 export type Payer =
   | { readonly kind: 'node' | 'free' }
   | {

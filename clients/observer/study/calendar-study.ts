@@ -12,13 +12,18 @@ export interface FoundSetting {
 }
 
 export interface CalendarTerms {
-  /** Whether each run starts the chain anew, as in a Compose project. Its heights then begin again, and its times may move. */
+  /**
+   * Whether each run starts the chain anew, as in a Compose project. Its heights then begin again, and its times
+   * may move.
+   */
   readonly startsAnew: boolean
   /** Returns the files of the project by their paths, each with its text. */
   files(): Iterable<{ readonly path: string; readonly text: string }>
 }
 
-/** Returns the entries of the calendar, and the promises that belong to them. Rejects when the client does not answer. */
+/**
+ * Returns the entries of the calendar, and the promises that belong to them. Rejects when the client does not answer.
+ */
 export type CalendarStudy = (node: ObservedNode, terms: CalendarTerms) => Promise<FoundSetting[]>
 
 const units = { d: 86_400_000, h: 3_600_000, m: 60_000 }
@@ -29,7 +34,9 @@ export function exactDurationText(ms: number): string {
   return unit ? `${ms / unit[1]}${unit[0]}` : secondsText(ms)
 }
 
-/** Returns a time as a calendar writes it; undefined for one that no date can express, as some chains write for "never". */
+/**
+ * Returns a time as a calendar writes it; undefined for one that no date can express, as some chains write for "never".
+ */
 export const calendarTime = (ms: number): string | undefined => new Date(ms).toJSON()?.replace('.000', '')
 
 /** Returns the entry of a period in time. Without a `start` that holds in each run, only its length is known. */

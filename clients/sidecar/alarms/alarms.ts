@@ -1,5 +1,5 @@
-// Turns the reports and assertions of a client into events. They are also kept in the folder of the node's tracer, which no fault
-// touches, so that the next sidecar reports what a kill kept this one from sending (ADR 23).
+// Turns the reports and assertions of a client into events. They are also kept in the folder of the node's tracer,
+// which no fault touches, so that the next sidecar reports what a kill kept this one from sending (ADR 23).
 
 import { chmodSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, watch, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

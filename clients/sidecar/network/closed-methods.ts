@@ -41,8 +41,9 @@ const isClosed = (method: string, closedMethods: readonly string[]): boolean =>
   closedMethods.some(name => (name.endsWith('*') ? method.startsWith(name.slice(0, -1)) : method === name))
 
 /**
- * Returns the answer for a request whose URL names a closed method, in its path or in the parameter `method`; undefined for any
- * other. Servers differ in how they read a path, so each of its parts counts, in any case and with any extension.
+ * Returns the answer for a request whose URL names a closed method, in its path or in the parameter `method`; undefined
+ * for any other. Servers differ in how they read a path, so each of its parts counts, in any case and with
+ * any extension.
  */
 export function screenUrl(url: string, closedMethods: readonly string[]): string | undefined {
   const [path = '', ...query] = url.split('?')

@@ -1,5 +1,5 @@
-// The connections of a client that has a network namespace of its own. The sidecar does not carry them: it reads them from the
-// kernel's tables of sockets.
+// The connections of a client that has a network namespace of its own. The sidecar does not carry them: it reads them
+// from the kernel's tables of sockets.
 import { createSocket } from 'node:dgram'
 import type { SidecarConfig } from '../../../api/configs/sidecar-config.ts'
 import { readSockets, type SocketEntry } from '../../../runtime/network/socket-table.ts'

@@ -1,5 +1,5 @@
-// Keeps the traffic of peers from a client that starts again, until it has said what it still has. Otherwise a sync could
-// hide what a crash has destroyed (ADR 23), or what a wipe has missed.
+// Keeps the traffic of peers from a client that starts again, until it has said what it still has. Otherwise a sync
+// could hide what a crash has destroyed (ADR 23), or what a wipe has missed.
 import type { ClientStart } from '../../../api/observing/observation.ts'
 import { pause } from '../../../foundation/async/pause.ts'
 import type { ClientConnections } from './connections.ts'

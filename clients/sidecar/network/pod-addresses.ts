@@ -1,7 +1,8 @@
-// Gives a client that connects directly in a cluster the present addresses of its own pod and of its peers, at each start.
+// Gives a client that connects directly in a cluster the present addresses of its own pod and of its peers, at
+// each start.
 //
-// No client is restarted when a peer gets another address. Both nodes of a pair dial each other instead, so the one that started
-// last has the right address of the other.
+// No client is restarted when a peer gets another address. Both nodes of a pair dial each other instead, so the one
+// that started last has the right address of the other.
 
 import { lookup } from 'node:dns/promises'
 import { networkInterfaces } from 'node:os'

@@ -1,5 +1,5 @@
-// The connections of a client that connects directly in a pod. Unlike on one machine, the addresses of its peers change, and the
-// gate that holds their traffic exists only while an experiment runs.
+// The connections of a client that connects directly in a pod. Unlike on one machine, the addresses of its peers
+// change, and the gate that holds their traffic exists only while an experiment runs.
 import { createSocket } from 'node:dgram'
 import { reverse } from 'node:dns/promises'
 import type { SidecarConfig } from '../../../api/configs/sidecar-config.ts'

@@ -68,7 +68,10 @@ export async function whyPortIsTaken(
   return undefined
 }
 
-/** Returns the open TCP ports of a client. Where it shares the network of the machine, these are only the ones that it was given. */
+/**
+ * Returns the open TCP ports of a client. Where it shares the network of the machine, these are only the ones that it
+ * was given.
+ */
 export function listenersOf(
   { client, listen }: Pick<SidecarConfig, 'client' | 'listen'>,
   node: NodeProcess,

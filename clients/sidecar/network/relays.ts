@@ -1,5 +1,5 @@
-// Carries the connections between clients, so that link rows apply to them without namespaces. A client dials a relay on its own
-// host. The relay connects to the sidecar of the peer, which connects to the peer's client:
+// Carries the connections between clients, so that link rows apply to them without namespaces. A client dials a relay
+// on its own host. The relay connects to the sidecar of the peer, which connects to the peer's client:
 //
 //   client -> relay =(link rows of both nodes)=> sidecar of the peer -> client
 //   service -> relay =(link rows of the service)=> endpoint of the node

@@ -13,7 +13,10 @@ import { parameter } from '../../../runtime/http/input.ts'
 import type { Log } from '../../../runtime/observe/log.ts'
 import { TestnetRelays } from '../../../runtime/wire/testnet-relays.ts'
 
-/** Opens the relays for the life of this process, and returns the handler of their rows. @throws the system's error for a port */
+/**
+ * Opens the relays for the life of this process, and returns the handler of their rows.
+ * @throws the system's error for a port
+ */
 export async function openTestnetRelays(
   { testnetRelays = [], adminToken }: SidecarConfig,
   log: Log,

@@ -18,7 +18,10 @@ const isObject = (value: unknown): value is Fields =>
 /** Which lists have no order: the value itself, all lists of objects that its fields wrap, or none. */
 type Unordered = 'itself' | 'wrapped' | 'none'
 
-/** Returns JSON that is the same for values that agree. JSONata gives a list of one item as that item, and an empty one as nothing. */
+/**
+ * Returns JSON that is the same for values that agree. JSONata gives a list of one item as that item, and an empty one
+ * as nothing.
+ */
 function canonical(value: unknown, unordered: Unordered = 'itself'): string {
   const inner = unordered === 'wrapped' ? 'wrapped' : 'none'
   if (Array.isArray(value)) {

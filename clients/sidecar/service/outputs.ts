@@ -16,7 +16,10 @@ const outputsSchema = z
   .record(text, z.union([text, z.number().transform(String)]))
   .refine(all => Object.keys(all).length <= MAX_PARAMETERS)
 
-/** Returns the outputs in a service's folder as fields of its status, or the problem with them. Without the file there are none. */
+/**
+ * Returns the outputs in a service's folder as fields of its status, or the problem with them. Without the file there
+ * are none.
+ */
 export function readOutputs(folder: string): { parameters?: ChainParameters; problem?: string } {
   const file = join(folder, OUTPUTS_FILE)
   const size = statSync(file, { throwIfNoEntry: false })?.size

@@ -128,7 +128,10 @@ export class ServiceReader {
     throw new ContractError(`progress: ${shownJson(input)} has no ${progressFields.join(', no ')}; ${fix}`, 'progress')
   }
 
-  /** Returns the height of a block on the node's chain. Without a height, only the latest blocks of most nodes are found. */
+  /**
+   * Returns the height of a block on the node's chain. Without a height, only the latest blocks of most nodes
+   * are found.
+   */
   async #heightOnChain(node: UsedNode, hash: string, height: number | undefined): Promise<number | undefined> {
     const isSame = (block: unknown): boolean => hashKey(String(Object(block).hash)) === hashKey(hash)
     if (this.#config.genesis.execution) {

@@ -1,5 +1,5 @@
-// What a sidecar does differently when its client is a service: it waits for the nodes, passes on their URLs and keys, and reads
-// the service instead of a chain (docs/guides/services.md).
+// What a sidecar does differently when its client is a service: it waits for the nodes, passes on their URLs and keys,
+// and reads the service instead of a chain (docs/guides/services.md).
 
 import { Router } from 'express'
 import { accessVariables, type ChainAccess, type ChainParameters, nodeVariables } from '../../../api/access.ts'
@@ -147,7 +147,10 @@ export class ServiceClient {
     this.#reader = new ServiceReader({ node, config }, fill(texts.requests, variables, ['height']))
   }
 
-  /** Returns the route at which a runner reads the service. The parameter `node` says which of its nodes to compare it with. */
+  /**
+   * Returns the route at which a runner reads the service. The parameter `node` says which of its nodes to compare
+   * it with.
+   */
   routes(): Router {
     return Router().get('/v1/service', async (request, response) => {
       const node = textQuery(request, 'node')
@@ -164,7 +167,8 @@ export class ServiceClient {
       requestText(used.statusUrl + path, { signal, withinMs: QUERY_WITHIN_MS, maxBytes: MAX_STATUS_BYTES })
     for (; !signal.aborted; await pause(POLL_EVERY_MS, signal)) {
       try {
-        // In a namespace these requests cross the link of the service. With relays they must wait for it in the same way.
+        // In a namespace these requests cross the link of the service. With relays they must wait for it in the
+        // same way.
         if (this.#isCut(used) || (await get('/readyz')).status !== 200) continue
         return readNodeStatus((await get('/status')).text).parameters ?? {}
       } catch {

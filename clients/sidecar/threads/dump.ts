@@ -1,4 +1,5 @@
-// Finds out what the threads of a client are doing (ADR 15). A node that shall keep running gets only what cannot end it:
+// Finds out what the threads of a client are doing (ADR 15). A node that shall keep running gets only what cannot
+// end it:
 //
 //            always                       only if it may end
 //   Go       its pprof port, if open      SIGABRT, at which the runtime prints all goroutines and exits
@@ -182,7 +183,9 @@ function followLines({ output }: DumpedClient): FollowedOutput {
   return { read: async () => logged, close: () => output.off('line', onLine) }
 }
 
-/** Follows the file into which a script has redirected this output of the process; undefined when it goes to no file. */
+/**
+ * Follows the file into which a script has redirected this output of the process; undefined when it goes to no file.
+ */
 async function followFile(pid: number, descriptor: number): Promise<FollowedOutput | undefined> {
   const path = `/proc/${pid}/fd/${descriptor}`
   const stats = await stat(path).catch(() => undefined)

@@ -1,4 +1,5 @@
-// The route at which a runner asks for the threads of a client. It may end the client, so it is served only behind a token.
+// The route at which a runner asks for the threads of a client. It may end the client, so it is served only behind
+// a token.
 import { EventEmitter } from 'node:events'
 import { finished } from 'node:stream/promises'
 import { json, Router } from 'express'

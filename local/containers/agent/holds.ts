@@ -1,5 +1,5 @@
-// Pauses, kills and stops containers for the time of a lease. Engines apply no restart policy to a container that was killed or
-// stopped through their API, so its settings need no change.
+// Pauses, kills and stops containers for the time of a lease. Engines apply no restart policy to a container that was
+// killed or stopped through their API, so its settings need no change.
 
 import type Dockerode from 'dockerode'
 import { noProcess } from '../../../api/control/node-action.ts'

@@ -167,7 +167,9 @@ export class ContainerRules implements LinkRuleHolder {
     return hasMoved
   }
 
-  /** A container may start with another MAC address. Its peers would send to the old one until their ARP entries expire. */
+  /**
+   * A container may start with another MAC address. Its peers would send to the old one until their ARP entries expire.
+   */
   #forgetNeighbours(hosts: readonly string[]): Promise<void> {
     const commands = hosts.map(host => `neighbour flush to ${host}`)
     return this.#inOrder(async () => {

@@ -1,4 +1,5 @@
-// Drops the settings of a Compose project that would tie its private copy to the user's machine, and that the copy does not need. Pure.
+// Drops the settings of a Compose project that would tie its private copy to the user's machine, and that the copy does
+// not need. Pure.
 import { listed } from '../../../foundation/text/listed.ts'
 import type { ComposeModel, ComposeService } from './model.ts'
 

@@ -14,7 +14,9 @@ export const STATE_MOUNT = '/opt/trellis-state'
 
 type ImageConfig = Partial<ImageInspectInfo['Config']> & { readonly StopSignal?: string }
 
-/** Returns what the engine would run, and how it would stop that. An entrypoint in the file drops the image's command. */
+/**
+ * Returns what the engine would run, and how it would stop that. An entrypoint in the file drops the image's command.
+ */
 export function effectiveProcess(service: ComposeService, { Entrypoint, Cmd, StopSignal }: ImageConfig) {
   const { entrypoint, command, stop_signal: signal = StopSignal } = service
   const program = [entrypoint ?? Entrypoint ?? []].flat().filter((word, index) => word || index > 0)

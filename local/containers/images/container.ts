@@ -96,7 +96,8 @@ export function planContainer(node: NodePlacement, image: ImageConfig, process?:
   }
   const scripts = scriptsOf(spec, group.name)
   const files: ContainerFile[] = [
-    // Like an empty volume of a pod, these are open to any user. A volume of the image has the owner that the image gave it.
+    // Like an empty volume of a pod, these are open to any user. A volume of the image has the owner that the image
+    // gave it.
     ...paths.flatMap(path => (runAsUser === undefined && image.Volumes?.[path] ? [] : { path, mode: 0o777 })),
     ...scripts.map(({ path, text = '', executable }) => ({
       path: `${SCRIPTS_FOLDER}/${scriptPlace(scripts, path)}`,

@@ -1,4 +1,5 @@
-// The network of a testnet with images. Clients store the addresses of their peers, so a node keeps its own through every restart.
+// The network of a testnet with images. Clients store the addresses of their peers, so a node keeps its own through
+// every restart.
 
 import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
@@ -10,7 +11,8 @@ import type { EngineSession } from '../engine-session.ts'
 const MAX_ATTEMPTS = 16
 
 /**
- * Creates the network, and returns the address of each node. With `warnOfMove`, nodes whose addresses are taken get others.
+ * Creates the network, and returns the address of each node. With `warnOfMove`, nodes whose addresses are taken
+ * get others.
  * @throws the engine's error
  */
 export async function createNodeNetwork(

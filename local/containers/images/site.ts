@@ -267,7 +267,10 @@ export class ImageSite implements NodeSite {
     return this.#setup ? [{ path: `${storedSetup.folder}/${storedSetup.key}`, content: this.#setup }] : []
   }
 
-  /** Does what the operator does in a cluster: one node runs the setup in its image, and the others start with the result. */
+  /**
+   * Does what the operator does in a cluster: one node runs the setup in its image, and the others start with
+   * the result.
+   */
   async #bringSetup(node: NodeRecord, id: string): Promise<void> {
     const { engine, signal } = this.#session
     const { setup } = this.#configOf(node.name).client ?? {}

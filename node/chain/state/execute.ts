@@ -34,7 +34,9 @@ export class Overlay {
     return entry
   }
 
-  /** Applies one transaction and credits its fee. Returns undefined, or the rule it breaks; then nothing has changed. */
+  /**
+   * Applies one transaction and credits its fee. Returns undefined, or the rule it breaks; then nothing has changed.
+   */
   apply({ message }: SignedTransaction, producer: Uint8Array): InvalidCode | undefined {
     const sender = this.#entry(message.sender)
     if (message.nonce !== sender.account.nonce) return 'bad-nonce'

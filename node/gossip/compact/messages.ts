@@ -1,4 +1,5 @@
-// The three messages of compact relay, as an SSZ union. Each names a block by the id that the whole block has in gossip.
+// The three messages of compact relay, as an SSZ union. Each names a block by the id that the whole block has
+// in gossip.
 import {
   BitArray,
   BitListType,

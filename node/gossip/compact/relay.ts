@@ -1,5 +1,6 @@
-// Compact relay: sends a large block to a peer as its header and short ids, and restores it there. It works below the routing of
-// a stack, which sees whole blocks only. Source: BIP 152, in its high-bandwidth mode; ADR 5 has the differences.
+// Compact relay: sends a large block to a peer as its header and short ids, and restores it there. It works below the
+// routing of a stack, which sees whole blocks only. Source: BIP 152, in its high-bandwidth mode; ADR 5 has
+// the differences.
 
 import { MIN_COMPACT_BLOCK_BYTES } from '../../../api/testnet/stacks.ts'
 import { RateLimiter } from '../../../foundation/async/rate-limiter.ts'
@@ -12,7 +13,10 @@ import { type CompactBlock, decodeRelayMessage, encodeRelayMessage, type RelayMe
 import { bodyLengthOf, CompactSender, type RelayedBlock } from './sender.ts'
 import { matchShortIds, type PartialBody } from './short-ids.ts'
 
-/** Each further peer that offers an incomplete block is asked this much later, so a silent peer cannot hold a block back. */
+/**
+ * Each further peer that offers an incomplete block is asked this much later, so a silent peer cannot hold a
+ * block back.
+ */
 const ASK_NEXT_AFTER_MS = 250
 const MAX_ASK_DELAY_MS = 1_000
 /** These limit the incomplete blocks. The oldest is dropped first, and sync fetches a block that stays incomplete. */
@@ -24,8 +28,8 @@ const MAX_OFFERS = 256
  */
 const PREVIOUS_BLOCKS = 3
 /**
- * Work that a peer's compact blocks may cause, in transactions hashed: two full pools a second. Beyond it, the peer has to send
- * all transactions.
+ * Work that a peer's compact blocks may cause, in transactions hashed: two full pools a second. Beyond it, the peer has
+ * to send all transactions.
  */
 const searchRate = { perSecond: 100_000, burst: 400_000 }
 /** Encoding or decoding this many bytes of a block counts as one transaction hashed. */

@@ -1,4 +1,5 @@
-// Replaces the transactions of a block with short ids, and finds them again. The key of the ids is a hash of the whole block.
+// Replaces the transactions of a block with short ids, and finds them again. The key of the ids is a hash of the
+// whole block.
 import { type Block, fromHex, type SignedTransaction } from '../../chain/index.ts'
 import type { MessageId } from '../flood.ts'
 import { HASH_KEY_BYTES, keyedHash, MAX_KEYED_HASH_BYTES } from '../keyed-hash.ts'

@@ -4,7 +4,10 @@ import type { Rng } from '../../../foundation/math/random.ts'
 import type { PeerId, StackEvents, ValidationResult } from '../../port/stack.ts'
 import { openRecord } from '../address-record.ts'
 
-/** The time between announcements while new peers connect: they lack our address, and other nodes may receive it through them. */
+/**
+ * The time between announcements while new peers connect: they lack our address, and other nodes may receive it
+ * through them.
+ */
 const EAGER_INTERVAL_MS = 2_000
 /** The time between announcements when nothing changes; casper-node's default. */
 const CALM_ADDRESS_INTERVAL_MS = 30_000

@@ -1,4 +1,5 @@
-// A block as it is gossiped: its header and the ids of its transactions. Most nodes already have the transactions in their pools.
+// A block as it is gossiped: its header and the ids of its transactions. Most nodes already have the transactions in
+// their pools.
 import { ByteListType, ContainerType } from '@chainsafe/ssz'
 import {
   type Block,

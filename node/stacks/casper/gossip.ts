@@ -1,5 +1,5 @@
-// Gossips blocks, transactions, addresses, and votes that are not broadcast: runs node/gossip/infection.ts over the network.
-// The node offers an item to others once it has found the item and everything it depends on valid.
+// Gossips blocks, transactions, addresses, and votes that are not broadcast: runs node/gossip/infection.ts over the
+// network. The node offers an item to others once it has found the item and everything it depends on valid.
 
 import { RateLimiter } from '../../../foundation/async/rate-limiter.ts'
 import type { Rng } from '../../../foundation/math/random.ts'

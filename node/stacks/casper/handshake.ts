@@ -1,5 +1,5 @@
-// Identifies the peer. TLS has proved the key of its certificate, which is new at every start. In the handshake the peer
-// names its chain and its address, and proves which durable identity the certificate belongs to.
+// Identifies the peer. TLS has proved the key of its certificate, which is new at every start. In the handshake the
+// peer names its chain and its address, and proves which durable identity the certificate belongs to.
 import { createHash } from 'node:crypto'
 import { fromHex, toHex } from '../../chain/index.ts'
 import type { PeerId } from '../../port/stack.ts'
@@ -40,7 +40,9 @@ export function introduce(
   }
 }
 
-/** Exchanges handshakes. Throws HandshakeError when the peer belongs to another network or cannot prove its identity. */
+/**
+ * Exchanges handshakes. Throws HandshakeError when the peer belongs to another network or cannot prove its identity.
+ */
 export async function greet(
   channel: Channel,
   own: MessageOf<'Handshake'>,

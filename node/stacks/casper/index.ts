@@ -39,7 +39,9 @@ import { trafficLabelOf } from './traffic.ts'
 
 export type CasperStackOptions = StackOptions<'casper'>
 
-/** The times follow casper-node's configuration, but are shorter, because this stack detects dead links within seconds. */
+/**
+ * The times follow casper-node's configuration, but are shorter, because this stack detects dead links within seconds.
+ */
 const infection: Omit<InfectionOptions, 'infectionTarget' | 'saturation'> = {
   answerTimeoutMs: 10_000,
   fetchTimeoutMs: 5_000,

@@ -1,4 +1,5 @@
-// Limits of this stack on what one peer can make the node store, in addition to those of every stack (node/stacks/limits.ts).
+// Limits of this stack on what one peer can make the node store, in addition to those of every
+// stack (node/stacks/limits.ts).
 import type { Lane, LaneLimits } from '../../gossip/outbox.ts'
 import { controlRate, messageRates, methodLimits, strayRate, topicLimits } from '../limits.ts'
 

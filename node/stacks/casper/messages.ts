@@ -1,5 +1,5 @@
-// The messages of the network, with casper-node's names. They are encoded with SSZ like the chain's objects: each message has
-// one encoding, and lengths are compared with the maximum in the type before memory is allocated.
+// The messages of the network, with casper-node's names. They are encoded with SSZ like the chain's objects: each
+// message has one encoding, and lengths are compared with the maximum in the type before memory is allocated.
 import {
   BooleanType,
   ByteListType,

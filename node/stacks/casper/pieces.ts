@@ -1,6 +1,6 @@
-// Splits messages into pieces, so that a vote does not have to wait for the block before it. A piece consists of its lane and
-// whether it is the message's last (1 byte), its length (2 bytes, big endian) and the payload. All but the last are full, so
-// that a peer cannot split one message into many small pieces.
+// Splits messages into pieces, so that a vote does not have to wait for the block before it. A piece consists of its
+// lane and whether it is the message's last (1 byte), its length (2 bytes, big endian) and the payload. All but the
+// last are full, so that a peer cannot split one message into many small pieces.
 import { required } from '../../../foundation/required.ts'
 import { DecodeError } from '../../chain/index.ts'
 import { type Lane, type Load, lanes } from '../../gossip/outbox.ts'

@@ -1,4 +1,5 @@
-// Serves one peer's requests, no faster than the peer reads the answers. Answers are sent on our connection to the peer.
+// Serves one peer's requests, no faster than the peer reads the answers. Answers are sent on our connection to
+// the peer.
 import { EventEmitter, once } from 'node:events'
 import { RequestRefused } from '../../port/stack.ts'
 import { SERVE_TIMEOUT_MS } from '../limits.ts'

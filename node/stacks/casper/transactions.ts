@@ -46,8 +46,8 @@ export class Transactions {
       if (!(await this.#fill(assembly, hash, from, others.slice(0, MAX_SOURCES - 1)))) return undefined
       const block = assembly.finish()
       if (block !== undefined) return block
-      // A transaction from the pool or another holder may have another signature than the block's. With the transactions of
-      // the sender alone, a mismatch is the sender's fault.
+      // A transaction from the pool or another holder may have another signature than the block's. With the
+      // transactions of the sender alone, a mismatch is the sender's fault.
       assembly.clear()
       if (!(await this.#fill(assembly, hash, from, []))) return undefined
       const ofSender = assembly.finish()
@@ -74,7 +74,10 @@ export class Transactions {
     }
   }
 
-  /** Fetches missing transactions from the sender, then the others. False when some stay missing. Throws when the sender lies. */
+  /**
+   * Fetches missing transactions from the sender, then the others. False when some stay missing. Throws when the
+   * sender lies.
+   */
   async #fill(assembly: BlockAssembly, block: Hash, sender: PeerId, others: readonly PeerId[]): Promise<boolean> {
     for (const source of [sender, ...others]) {
       const places = assembly.missing

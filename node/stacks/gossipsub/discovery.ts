@@ -1,5 +1,5 @@
-// Finds peers in three ways, each of which is enough to join: the bootstrap list, lookups in the DHT, and signed records of
-// other peers. It only reports addresses; node/peers decides which to dial.
+// Finds peers in three ways, each of which is enough to join: the bootstrap list, lookups in the DHT, and signed
+// records of other peers. It only reports addresses; node/peers decides which to dial.
 import type { KadDHT } from '@libp2p/kad-dht'
 import { acceptable } from '../../peers/exchange.ts'
 import { SearchPace } from '../../peers/search-pace.ts'
@@ -79,7 +79,9 @@ export class Discovery {
       .finally(() => this.#running.delete(search))
   }
 
-  /** Looks up the peers closest to a random key. Queries only connected peers: the gater refuses the dials of the DHT. */
+  /**
+   * Looks up the peers closest to a random key. Queries only connected peers: the gater refuses the dials of the DHT.
+   */
   async #walk(dht: KadDHT, signal: AbortSignal): Promise<void> {
     const key = Uint8Array.from({ length: KEY_BYTES }, () => Math.floor(this.#init.rng() * 256))
     let answers = 0

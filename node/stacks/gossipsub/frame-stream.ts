@@ -1,5 +1,5 @@
-// Frames over one libp2p stream, with backpressure in both directions: while frames wait to be read, the peer receives no
-// further window, and each frame is written only after the one before it was sent.
+// Frames over one libp2p stream, with backpressure in both directions: while frames wait to be read, the peer receives
+// no further window, and each frame is written only after the one before it was sent.
 import type { Stream } from '@libp2p/interface'
 import { type Frame, type FrameKind, FrameParser, frameHeader, HEADER_BYTES } from './frames.ts'
 import { QUEUE_BYTES, READ_HIGH_WATER_BYTES } from './limits.ts'
@@ -47,7 +47,10 @@ export class FrameStream {
     }
   }
 
-  /** Sends a frame and those that were queued; resolves when the stream can take more. Rejects when the stream ends first. */
+  /**
+   * Sends a frame and those that were queued; resolves when the stream can take more. Rejects when the stream
+   * ends first.
+   */
   async write(kind: FrameKind, payload: Uint8Array, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted()
     this.#out.push(frameHeader(kind, payload.byteLength), payload)

@@ -35,7 +35,10 @@ export function frameHeader(kind: FrameKind, length: number): Uint8Array {
   return header
 }
 
-/** Splits a byte stream into frames. Throws FrameError as soon as a header breaks the limits, before the payload arrives. */
+/**
+ * Splits a byte stream into frames. Throws FrameError as soon as a header breaks the limits, before the
+ * payload arrives.
+ */
 export class FrameParser {
   readonly #maxDataBytes: number
   #chunks: Uint8Array[] = []

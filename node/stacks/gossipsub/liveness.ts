@@ -1,7 +1,8 @@
 // Keep-alive: measures the round trip of every connection and ends those on which nothing arrives any more.
 //
-// The dialler opens one stream and sends `ping`; the other end answers `pong`; the dialler acknowledges, so both can measure.
-// Foreign clients may not know this protocol: a silent dialler also receives a ping of Yamux, which every client answers.
+// The dialler opens one stream and sends `ping`; the other end answers `pong`; the dialler acknowledges, so both can
+// measure. Foreign clients may not know this protocol: a silent dialler also receives a ping of Yamux, which every
+// client answers.
 import type { Connection, Libp2p, Stream } from '@libp2p/interface'
 import { concatBytes } from '@noble/hashes/utils.js'
 import type { PeerId } from '../../port/stack.ts'

@@ -4,13 +4,16 @@ import type { PeerRecord } from '../../peers/exchange.ts'
 import type { PeerAddress, PeerId } from '../../port/stack.ts'
 import { MAX_RECORD_BYTES } from '../limits.ts'
 
-/** Stores records of connected peers only, so their number is bounded, and this node passes on only addresses of live peers. */
+/**
+ * Stores records of connected peers only, so their number is bounded, and this node passes on only addresses of
+ * live peers.
+ */
 export class RecordTable {
   readonly #records = new Map<PeerId, Uint8Array>()
 
   /**
-   * Takes the records from identify. `isConnected` filters records that arrive after the peer has disconnected; `onRecord`
-   * receives the addresses at which the peer can be dialled.
+   * Takes the records from identify. `isConnected` filters records that arrive after the peer has disconnected;
+   * `onRecord` receives the addresses at which the peer can be dialled.
    */
   listen(libp2p: Libp2p, isConnected: (peer: PeerId) => boolean, onRecord: (peer: PeerAddress) => void): void {
     libp2p.addEventListener('peer:identify', event => {

@@ -226,8 +226,8 @@ export class GossipRouter {
   }
 
   /**
-   * Grafts mesh peers that have reconnected. Gossipsub grafts only while a mesh is small: after a partition, both sides have
-   * filled their meshes with their own peers, and would stay two meshes that only exchange IHAVE.
+   * Grafts mesh peers that have reconnected. Gossipsub grafts only while a mesh is small: after a partition, both sides
+   * have filled their meshes with their own peers, and would stay two meshes that only exchange IHAVE.
    */
   #regraft(): void {
     for (const [peer, meshes] of this.#lostMeshPeers) {

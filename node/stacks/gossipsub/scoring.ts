@@ -1,8 +1,8 @@
 // Gossipsub's peer score (gossipsub v1.1, sections "Peer Scoring" and "Guidelines for Tuning").
 //
-// Calibration: a well-behaved mesh peer reaches about +10 over all topics, a quarter of it for time in the mesh (P1) and the
-// rest for first deliveries (P2). One invalid block costs 10 (no more gossip with the peer), two cost 40 (its RPCs are ignored).
-// The node's own score of the peer (node/peers/score.ts, -100 to 0) is added unchanged (P5).
+// Calibration: a well-behaved mesh peer reaches about +10 over all topics, a quarter of it for time in the mesh (P1)
+// and the rest for first deliveries (P2). One invalid block costs 10 (no more gossip with the peer), two cost 40 (its
+// RPCs are ignored). The node's own score of the peer (node/peers/score.ts, -100 to 0) is added unchanged (P5).
 import { type Topic, topics } from '../../port/stack.ts'
 
 /** Counters decay once per interval. The library's minimum is one second. */
@@ -59,8 +59,8 @@ export function scoreParams(init: ScoreInit) {
     topicScoreCap: MAX_TOPIC_SCORE,
     appSpecificScore: init.appScore,
     appSpecificWeight: 1,
-    // More peers per host than the limit allows indicate a Sybil attack. On machines that have only 127.0.0.1, all nodes
-    // share it.
+    // More peers per host than the limit allows indicate a Sybil attack. On machines that have only 127.0.0.1, all
+    // nodes share it.
     IPColocationFactorWeight: -5,
     IPColocationFactorThreshold: Math.max(1, init.perHost),
     IPColocationFactorWhitelist: new Set(['127.0.0.1', '::1']),
@@ -80,8 +80,8 @@ function topicParams(topic: Topic, perMs: number, init: ScoreInit) {
   const decay = DECAY_TO_ZERO ** (DECAY_INTERVAL_MS / windowMs)
   const steady = (perMs * DECAY_INTERVAL_MS) / (1 - decay)
   const firstCap = Math.max(1, (2 * steady) / init.degree)
-  // P3 applies only to blocks, the one topic with a known rate. IDONTWANT avoids duplicates, so an honest peer may deliver no
-  // more than its share of first deliveries; a quarter of that share is required.
+  // P3 applies only to blocks, the one topic with a known rate. IDONTWANT avoids duplicates, so an honest peer may
+  // deliver no more than its share of first deliveries; a quarter of that share is required.
   const meshThreshold = Math.max(0.5, steady / init.degree / 4)
   const hasKnownRate = topic === 'block'
   return {
@@ -92,8 +92,8 @@ function topicParams(topic: Topic, perMs: number, init: ScoreInit) {
     firstMessageDeliveriesWeight: FIRST_DELIVERIES_MAX / firstCap,
     firstMessageDeliveriesDecay: decay,
     firstMessageDeliveriesCap: firstCap,
-    // The whole deficit costs less than P1 has earned by then: a silent mesh peer is the first to be replaced, but its score is
-    // never negative, because injected partitions make honest peers silent.
+    // The whole deficit costs less than P1 has earned by then: a silent mesh peer is the first to be replaced, but its
+    // score is never negative, because injected partitions make honest peers silent.
     meshMessageDeliveriesWeight: hasKnownRate ? (-0.8 * TIME_IN_MESH_MAX) / meshThreshold ** 2 : 0,
     meshMessageDeliveriesDecay: decay,
     meshMessageDeliveriesCap: meshThreshold * 4,

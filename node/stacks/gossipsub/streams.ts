@@ -1,6 +1,6 @@
-// Opens our gossip stream on every connection. The library stores streams by peer: it kept a stream that had closed while it
-// was being opened, and opened none on the connection that replaced the first. Nodes that dialled each other simultaneously
-// then stayed connected without gossip.
+// Opens our gossip stream on every connection. The library stores streams by peer: it kept a stream that had closed
+// while it was being opened, and opened none on the connection that replaced the first. Nodes that dialled each other
+// simultaneously then stayed connected without gossip.
 import type { RPC } from '@libp2p/gossipsub/message'
 import type { Connection, PeerId as Libp2pPeerId, Stream } from '@libp2p/interface'
 import type { PeerId } from '../../port/stack.ts'
@@ -73,7 +73,9 @@ export class GossipStreams {
   }
 }
 
-/** Splits an RPC whose messages are too long together: the library answers an IWANT for several messages with one RPC. */
+/**
+ * Splits an RPC whose messages are too long together: the library answers an IWANT for several messages with one RPC.
+ */
 function partsOf(rpc: RPC, maxDataBytes: number): RPC[] {
   const { messages } = rpc
   const bytes = messages.reduce((sum, { data }) => sum + (data?.length ?? 0), 0)

@@ -60,7 +60,9 @@ export class Callers {
     return [...this.#callers].filter(({ contact }) => contact?.peer === peer)
   }
 
-  /** Closes a refused caller's connection once it has had time to read the answer. Until then it counts as unidentified. */
+  /**
+   * Closes a refused caller's connection once it has had time to read the answer. Until then it counts as unidentified.
+   */
   dismiss(caller: Caller): void {
     caller.contact = null
     setTimeout(() => caller.socket.destroy(), REFUSAL_READ_MS).unref()

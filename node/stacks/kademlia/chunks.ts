@@ -1,5 +1,5 @@
-// Sends items in chunks: a header with the item's length, then exactly that much data. The receiver knows the length before the
-// first byte, and stops at the first byte beyond it. Source: CasperLabs' specification.
+// Sends items in chunks: a header with the item's length, then exactly that much data. The receiver knows the length
+// before the first byte, and stops at the first byte beyond it. Source: CasperLabs' specification.
 import type { Chunk, ChunkHeader, ChunkOptions, Chunks } from './protocol/services.ts'
 import { CallFailed } from './rpc/call-failed.ts'
 import { compress, decompress } from './zstd.ts'

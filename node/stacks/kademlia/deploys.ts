@@ -1,4 +1,5 @@
-// Gossips deploys, as the specification calls transactions: nodes announce hashes and fetch missing deploys from an announcer.
+// Gossips deploys, as the specification calls transactions: nodes announce hashes and fetch missing deploys from
+// an announcer.
 // Source: CasperLabs' specification, "Deploy Gossiping".
 import {
   DecodeError,

@@ -1,5 +1,6 @@
-// Finds nodes by lookups, as CasperLabs does: for our own id at every new peer, which finds our neighbours, and for artificial
-// keys in ranges where the table has few nodes. The node decides which to dial; the table contains only connected nodes.
+// Finds nodes by lookups, as CasperLabs does: for our own id at every new peer, which finds our neighbours, and for
+// artificial keys in ranges where the table has few nodes. The node decides which to dial; the table contains only
+// connected nodes.
 
 import { type Rng, sample } from '../../../foundation/math/random.ts'
 import { required } from '../../../foundation/required.ts'
@@ -65,7 +66,9 @@ export class Discovery {
     void this.#lookup(link, identity.id)
   }
 
-  /** Removes the peer from the table at once: it will have another id after a restart, and lookups must not return it. */
+  /**
+   * Removes the peer from the table at once: it will have another id after a restart, and lookups must not return it.
+   */
   unlinked({ contact }: PeerLink): void {
     if (this.#table.get(contact.id) === undefined) return
     this.#table.remove(contact.id)

@@ -1,5 +1,5 @@
-// Links to peers. A gRPC connection carries calls in one direction only, so a node that calls us is called back. A link consists of
-// both connections, and ends when either of them ends. A node that cannot be called back is not a peer.
+// Links to peers. A gRPC connection carries calls in one direction only, so a node that calls us is called back. A link
+// consists of both connections, and ends when either of them ends. A node that cannot be called back is not a peer.
 import { status } from '@grpc/grpc-js'
 import type { NetworkOf } from '../../../api/configs/node-config.ts'
 import { isShared } from '../../../foundation/net/address-host.ts'

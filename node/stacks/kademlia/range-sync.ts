@@ -50,7 +50,9 @@ export class RangeSync {
     return this.#target !== undefined
   }
 
-  /** Resolves when the blocks near the peer's tip are here, or the peer's history leads no further. One run at a time. */
+  /**
+   * Resolves when the blocks near the peer's tip are here, or the peer's history leads no further. One run at a time.
+   */
   async run(link: PeerLink, tip: number): Promise<void> {
     this.#target = tip
     try {

@@ -1,5 +1,5 @@
-// Gossips votes. Unlike blocks and deploys they are sent whole, because a vote is little longer than its hash. Votes accepted
-// within a short time are sent together, because all validators vote at a checkpoint at the same time.
+// Gossips votes. Unlike blocks and deploys they are sent whole, because a vote is little longer than its hash. Votes
+// accepted within a short time are sent together, because all validators vote at a checkpoint at the same time.
 import { createHash } from 'node:crypto'
 import { Flood } from '../../gossip/flood.ts'
 import type { PeerId, StackEvents } from '../../port/stack.ts'

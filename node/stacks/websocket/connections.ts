@@ -1,4 +1,5 @@
-// The connected peers: one connection per peer, opened by either end. Closes dead links and reports changes to the node.
+// The connected peers: one connection per peer, opened by either end. Closes dead links and reports changes to
+// the node.
 import { isShared } from '../../../foundation/net/address-host.ts'
 import { MAX_PENDING_INBOUND } from '../../../runtime/wire/handshakes.ts'
 import { type RawConnection, Wire } from '../../../runtime/wire/wire.ts'

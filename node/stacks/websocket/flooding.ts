@@ -11,7 +11,10 @@ import { byteLengthOf, bytesOf, MessageError } from './messages.ts'
 export interface FloodingInit extends Pick<CompactRelayInit, 'pooled' | 'send' | 'now'> {
   readonly maxBlockBytes: number
   readonly events: StackEvents
-  /** Sends the message to every peer except the holders; `bytes` is its object. Returns the number of peers that took it at once. */
+  /**
+   * Sends the message to every peer except the holders; `bytes` is its object. Returns the number of peers that took it
+   * at once.
+   */
   readonly spread: (message: Announcement, holders: ReadonlySet<PeerId>, bytes: Uint8Array) => number
   readonly rates: MessageRates<Topic | 'compact'>
 }
@@ -62,7 +65,10 @@ export class Flooding {
     return true
   }
 
-  /** Has the node validate a new object, and forwards it if it is accepted. Throws MessageError when the id does not match. */
+  /**
+   * Has the node validate a new object, and forwards it if it is accepted. Throws MessageError when the id does
+   * not match.
+   */
   receive(message: Announcement, from: PeerId): void {
     const { events, rates } = this.#init
     const topic = topicOf(message.type)

@@ -1,5 +1,5 @@
-// Turns a connection into a peer: TLS proves the identity, the HTTP upgrade makes it a WebSocket, and the VERSION messages
-// tell what both ends support. The dialler sends its VERSION first; the answer means that it is accepted.
+// Turns a connection into a peer: TLS proves the identity, the HTTP upgrade makes it a WebSocket, and the VERSION
+// messages tell what both ends support. The dialler sends its VERSION first; the answer means that it is accepted.
 import type { Duplex } from 'node:stream'
 import { publicKeyFromRaw } from '@libp2p/crypto/keys'
 import { peerIdFromPublicKey } from '@libp2p/peer-id'

@@ -1,8 +1,8 @@
 // The messages of the network: JSON text with one schema for each type.
 // NEW_VOTE is for finality, the SYNC messages for syncing, and COMPACT_RELAY for large blocks.
 //
-// Objects of the chain are base64 in `data` and `frames`; hashes and ids are hex. The length of an object is checked before
-// it is decoded (`bytesOf`), and that of a message before it is read (`messageLimit`).
+// Objects of the chain are base64 in `data` and `frames`; hashes and ids are hex. The length of an object is checked
+// before it is decoded (`bytesOf`), and that of a message before it is read (`messageLimit`).
 
 import { z } from 'zod'
 import { required } from '../../../foundation/required.ts'

@@ -84,7 +84,10 @@ export class WebsocketNode implements Stack {
     if (config.network.discovery.exchange) this.#timers.push(setInterval(() => this.#search(), SEARCH_TICK_MS))
   }
 
-  /** Dials an address such as `/ip4/10.0.0.1/tcp/4001`; a suffix `/p2p/ID` names the expected peer. Resolves to the peer's id. */
+  /**
+   * Dials an address such as `/ip4/10.0.0.1/tcp/4001`; a suffix `/p2p/ID` names the expected peer. Resolves to the
+   * peer's id.
+   */
   async connectToPeer(address: string, signal = AbortSignal.timeout(CONNECT_TIMEOUT_MS)): Promise<PeerId> {
     const expected = /\/p2p\/([^/]+)$/.exec(address)?.[1]
     return await this.#connections.dial(withoutPeer(address), signal, expected)
@@ -99,8 +102,8 @@ export class WebsocketNode implements Stack {
   }
 
   /**
-   * Sends to all peers that subscribe to the topic, except the holders. Returns the number of peers that took it at once.
-   * With `bytes`, the object in the message, a large block is sent compactly to peers that support it.
+   * Sends to all peers that subscribe to the topic, except the holders. Returns the number of peers that took it at
+   * once. With `bytes`, the object in the message, a large block is sent compactly to peers that support it.
    */
   broadcastMessage(message: Announcement, holders: ReadonlySet<PeerId> = new Set(), bytes?: Uint8Array): number {
     const topic = topicOf(message.type)

@@ -29,7 +29,9 @@ export class RequestClient {
     this.#init = init
   }
 
-  /** Sends the request and yields the answer's frames. Throws RequestFailed; ending the iteration early stops the peer. */
+  /**
+   * Sends the request and yields the answer's frames. Throws RequestFailed; ending the iteration early stops the peer.
+   */
   async *ask(method: Method, bytes: Uint8Array, options: RequestOptions): AsyncGenerator<Uint8Array, void, undefined> {
     const { limits, send } = this.#init
     const sameMethod = [...this.#open.values()].filter(other => other.method === method)

@@ -28,8 +28,8 @@ export class Upgrades {
   }
 
   /**
-   * Waits for the dialler's upgrade request. The socket is paused. Rejects and destroys the stream when it closes first or
-   * the signal aborts.
+   * Waits for the dialler's upgrade request. The socket is paused. Rejects and destroys the stream when it closes first
+   * or the signal aborts.
    */
   accept(stream: Duplex, signal: AbortSignal): Promise<WebSocket> {
     const { promise, resolve, reject } = Promise.withResolvers<WebSocket>()

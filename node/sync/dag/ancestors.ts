@@ -1,4 +1,5 @@
-// StreamAncestorBlockSummaries: the ancestors of some blocks back to those that the client knows, children before parents.
+// StreamAncestorBlockSummaries: the ancestors of some blocks back to those that the client knows, children
+// before parents.
 // Source: CasperLabs' specification, the server's role in "Syncing the DAG".
 import type { Hash } from '../../chain/index.ts'
 import type { BlockSummary } from './summary.ts'

@@ -2,8 +2,8 @@
 // parallel from the peers that have them and given to the chain parents first.
 // Source: CasperLabs' specification, "Syncing the DAG".
 //
-// A failure affects one item only. A failed source is retried later, and others are tried in the meantime. An item without
-// sources is dropped with its descendants, and the next announcement may schedule it again.
+// A failure affects one item only. A failed source is retried later, and others are tried in the meantime. An item
+// without sources is dropped with its descendants, and the next announcement may schedule it again.
 
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { type Rng, sample } from '../../../foundation/math/random.ts'
@@ -26,7 +26,9 @@ export const MAX_WAITING_BYTES = 32 * 1_048_576
 export const MAX_TRIES_PER_SOURCE = 3
 const BACKOFF_BASE_MS = 250
 const BACKOFF_FACTOR = 2
-/** How often, and after which wait, a block that was early for the chain (a clock ahead of ours) is given to it again. */
+/**
+ * How often, and after which wait, a block that was early for the chain (a clock ahead of ours) is given to it again.
+ */
 const MAX_DEFERRALS = 8
 const DEFERRAL_MS = 500
 /** This many hashes of refused blocks are remembered, so that no peer makes us fetch them again. */

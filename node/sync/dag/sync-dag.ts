@@ -93,8 +93,8 @@ export class SyncDag<Summary extends BlockSummary> {
     if (this.#ended) return undefined
     if (event.kind === 'summary') {
       const refused = this.#take(event.summary)
-      // An answer that goes on below our own blocks has nothing new. One that ends there is read to its end: Node closes
-      // connections on which too many answers are broken off.
+      // An answer that goes on below our own blocks has nothing new. One that ends there is read to its end: Node
+      // closes connections on which too many answers are broken off.
       const isBelow = this.#expected.size === 0 && this.#init.has(event.summary.hash)
       return refused ?? (isBelow ? this.#next() : undefined)
     }

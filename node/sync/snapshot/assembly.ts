@@ -1,5 +1,6 @@
-// Verifies the parts of a snapshot and puts them together. Each part is checked against one that came before: the certificate
-// against the validators of genesis, headers against the checkpoint's hash, chunks against its state root (ADR 4).
+// Verifies the parts of a snapshot and puts them together. Each part is checked against one that came before: the
+// certificate against the validators of genesis, headers against the checkpoint's hash, chunks against its state root
+// (ADR 4).
 import {
   type BlockRecord,
   blockHash,

@@ -1,4 +1,5 @@
-// The requests and answers of the method snapshot. An answer is one frame, or none when the peer does not have the part.
+// The requests and answers of the method snapshot. An answer is one frame, or none when the peer does not have
+// the part.
 import {
   ByteListType,
   ByteVectorType,
@@ -18,7 +19,10 @@ import { exact } from '../messages.ts'
 export type SnapshotRequest =
   /** The certificate that finalized the peer's last checkpoint. */
   | { readonly kind: 'checkpoint' }
-  /** The header of a main-chain block and those below it, highest first: MAX_HEADERS_PER_ANSWER, or all down to height 1. */
+  /**
+   * The header of a main-chain block and those below it, highest first: MAX_HEADERS_PER_ANSWER, or all down to
+   * height 1.
+   */
   | { readonly kind: 'headers'; readonly block: Hash }
   /** A chunk of the state after a block. */
   | { readonly kind: 'state'; readonly block: Hash; readonly path: SubtreePath }

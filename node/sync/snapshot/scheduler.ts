@@ -1,5 +1,5 @@
-// Decides which peer is asked for which part of a snapshot, and when to give up. A peer has one request at a time and gets none
-// after a false answer, so a liar costs one part.
+// Decides which peer is asked for which part of a snapshot, and when to give up. A peer has one request at a time and
+// gets none after a false answer, so a liar costs one part.
 
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { required } from '../../../foundation/required.ts'

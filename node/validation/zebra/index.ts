@@ -25,8 +25,9 @@ declare const WebAssembly: {
 let portable: Zebra | undefined
 
 /**
- * True when every signature satisfies the cofactored equation of ZIP 215. Stricter than ZIP 215, and as libsodium, it refuses a key
- * or an R of small order or not in its canonical encoding. The result for a signature does not depend on the others.
+ * True when every signature satisfies the cofactored equation of ZIP 215. Stricter than ZIP 215, and as libsodium, it
+ * refuses a key or an R of small order or not in its canonical encoding. The result for a signature does not depend on
+ * the others.
  */
 export function isValidBatch(jobs: readonly SignatureJob[], zebra?: Zebra): boolean {
   if (!jobs.every(isWellFormed)) return false

@@ -1,4 +1,5 @@
-// Which encodings of a point a signature may use. A point is its y in 255 bits, little endian, and the sign of its x (RFC 8032).
+// Which encodings of a point a signature may use. A point is its y in 255 bits, little endian, and the sign of its x
+// (RFC 8032).
 import { required } from '../../../foundation/required.ts'
 import { fromHex } from '../../chain/hex.ts'
 

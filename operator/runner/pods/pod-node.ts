@@ -29,7 +29,9 @@ export interface PodNodeOptions {
   readonly history: PodHistory
   /** Deletes the node's present pod. */
   readonly deletePod: (node: string) => Promise<void>
-  /** Returns the function that gives the node's pod this image, or its own with null; undefined when it has that image. */
+  /**
+   * Returns the function that gives the node's pod this image, or its own with null; undefined when it has that image.
+   */
   readonly imageChange: (node: string, image: string | null) => (() => Promise<void>) | undefined
   /** Returns the whole command of the node's client in this release, or with these arguments. */
   readonly commandWith: (node: string, build: OtherBuild) => readonly string[]
@@ -88,7 +90,8 @@ export function podNode(
     const changesCommand = Boolean(release ?? args)
     if (!image && !changesCommand) throw new Error('in a cluster, another build needs `image` or `args`')
     const [command, ...words] = changesCommand ? commandWith(node, { release, args }) : []
-    // Like an image, the arguments may last until the end of the run, because nobody knows how long a container needs to start.
+    // Like an image, the arguments may last until the end of the run, because nobody knows how long a container needs
+    // to start.
     const terms = changesCommand ? { build: { command, args: words }, until: endsBy } : undefined
     await untilStarted()
     const swapped = image ? await swap(image, terms) : undefined

@@ -52,7 +52,10 @@ type Data = ConfigMap['binaryData']
 const bytesIn = (data: Data, key = JOURNAL_KEY): Buffer => Buffer.from(data?.[key] ?? '', 'base64')
 const indexIn = (data: Data) => indexSchema.parse(tryParseJson(bytesIn(data, INDEX_KEY).toString()) ?? {})
 
-/** Returns the journal that the experiment's ConfigMaps have; empty when they have none. @throws ApiError, ConnectionError */
+/**
+ * Returns the journal that the experiment's ConfigMaps have; empty when they have none.
+ * @throws ApiError, ConnectionError
+ */
 export async function readStoredJournal(api: Api, owner: StoredExperiment, signal: AbortSignal): Promise<string> {
   const packed = await readPackedJournal(api, owner, signal)
   return packed.length === 0 ? '' : gunzipSync(packed, { maxOutputLength: MAX_RUN_BYTES }).toString()

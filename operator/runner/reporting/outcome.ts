@@ -1,4 +1,5 @@
-// The runner's part of the experiment's status. Pure. Every write contains all of it, because omitted fields are removed.
+// The runner's part of the experiment's status. Pure. Every write contains all of it, because omitted fields
+// are removed.
 
 import { MAX_CONDITION_MESSAGE_CHARS } from '../../../api/cluster/conditions.ts'
 import type { ExperimentPhase, ExperimentStatus } from '../../../api/cluster/status.ts'

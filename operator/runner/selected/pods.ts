@@ -1,4 +1,5 @@
-// Follows the pods that a Testnet selects during a run, and tells the crashes of their clients from the acts of Kubernetes.
+// Follows the pods that a Testnet selects during a run, and tells the crashes of their clients from the acts
+// of Kubernetes.
 
 import { AIM_EVERY_MS, ATTACH_ALLOWED, ATTACH_LABEL, type PodMember } from '../../../api/cluster/pod-members.ts'
 import { describeExit, LAST_WORDS_LINES, type ProcessExit } from '../../../api/observing/node-exit.ts'

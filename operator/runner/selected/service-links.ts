@@ -1,6 +1,6 @@
-// A pod that dials a Service sees only the Service's address, which is translated outside its network. So the rules for a node
-// also name the Services that lead only to it. Behind a shared Service only the dialled end knows its peer. That suffices for
-// a cut, whose rules are at both ends, but any other fault would miss one direction.
+// A pod that dials a Service sees only the Service's address, which is translated outside its network. So the rules for
+// a node also name the Services that lead only to it. Behind a shared Service only the dialled end knows its peer. That
+// suffices for a cut, whose rules are at both ends, but any other fault would miss one direction.
 
 import { type LinkRow, openLink } from '../../../api/control/link.ts'
 import type { FaultStatus } from '../../../api/observing/observation.ts'

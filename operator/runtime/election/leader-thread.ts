@@ -1,5 +1,5 @@
-// A `Leader` in a thread of its own, with connections of its own. A plan keeps the main thread busy for a time that grows with the
-// testnet, and the lease must not wait for that.
+// A `Leader` in a thread of its own, with connections of its own. A plan keeps the main thread busy for a time that
+// grows with the testnet, and the lease must not wait for that.
 
 import { once } from 'node:events'
 import { extname, join } from 'node:path'
@@ -16,7 +16,10 @@ export const processClockMs = (): number => Number(process.hrtime.bigint() / 1_0
 
 export interface LeaseWorkerInput {
   readonly options: Pick<LeaderOptions, 'lease' | 'identity' | 'times'>
-  /** Until when the process may write, by `processClockMs`. It is shared memory, because a busy thread reads messages late. */
+  /**
+   * Until when the process may write, by `processClockMs`. It is shared memory, because a busy thread reads
+   * messages late.
+   */
   readonly writesUntil: BigInt64Array
   /** The worker counts its heartbeats here, and the main thread resets the count to show that it does not hang. */
   readonly missedBeats: Int32Array

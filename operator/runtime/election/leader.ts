@@ -1,8 +1,8 @@
 // Acquires and renews the Lease. election.ts decides; this file has the requests and the clock.
-// A leader that cannot renew in time stops writing. It goes on if the lease is then still its own, because a slow machine or API server
-// is no reason for a restart. Once another process has had the lease, the signal of its term aborts, and it should exit.
-// One write can still arrive late: the one that was being sent when the whole process was stopped. The API server cannot
-// refuse it; the next leader sees the change and corrects it.
+// A leader that cannot renew in time stops writing. It goes on if the lease is then still its own, because a slow
+// machine or API server is no reason for a restart. Once another process has had the lease, the signal of its term
+// aborts, and it should exit. One write can still arrive late: the one that was being sent when the whole process was
+// stopped. The API server cannot refuse it; the next leader sees the change and corrects it.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Api } from '../api.ts'
@@ -42,7 +42,10 @@ export interface LeaderOptions {
   readonly identity: string
   readonly times?: ElectionTimes
   readonly onNote?: (note: LeaderNote) => void
-  /** Called when the time until which this process may write has changed, with a function that returns the milliseconds left. */
+  /**
+   * Called when the time until which this process may write has changed, with a function that returns the
+   * milliseconds left.
+   */
   readonly onDeadline?: (leftMs: () => number) => void
 }
 

@@ -57,7 +57,9 @@ export class InformerSet {
     })
   }
 
-  /** Adds a resource whose objects belong to testnets. `testnetKey` returns the `namespace/name` of an object's testnet. */
+  /**
+   * Adds a resource whose objects belong to testnets. `testnetKey` returns the `namespace/name` of an object's testnet.
+   */
   addByTestnet<T extends KubeObject>(
     resource: ApiResource<T>,
     testnetKey: (object: T) => string | undefined,

@@ -1,6 +1,6 @@
-// Keeps a store equal to the API server's objects of one resource: by one list, then by watches that resume where the last
-// one ended. It notices a dead connection within a minute, because every stream ends after WATCH_SECONDS or is ended after
-// a grace period. `silentMs` is the time since the last answer.
+// Keeps a store equal to the API server's objects of one resource: by one list, then by watches that resume where the
+// last one ended. It notices a dead connection within a minute, because every stream ends after WATCH_SECONDS or is
+// ended after a grace period. `silentMs` is the time since the last answer.
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Api, Selection, WatchEvent } from '../api.ts'
 import { ApiError, ConnectionError, isGone } from '../api-error.ts'

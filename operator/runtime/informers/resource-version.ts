@@ -1,5 +1,5 @@
-// Resource versions are opaque, except that two of the same resource can be compared when both are decimal numbers (KEP-5504,
-// Kubernetes 1.35). They may exceed 2^53, so they are compared as text.
+// Resource versions are opaque, except that two of the same resource can be compared when both are decimal numbers
+// (KEP-5504, Kubernetes 1.35). They may exceed 2^53, so they are compared as text.
 
 const DECIMAL = /^[1-9][0-9]*$/
 

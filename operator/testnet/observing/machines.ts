@@ -1,5 +1,5 @@
-// Detects lost machines of the cluster. A kubelet renews its lease every ten seconds. Kubernetes itself reports a node as not
-// ready only after 40 s, which is too late for a testnet's status. Pure, except for its own table.
+// Detects lost machines of the cluster. A kubelet renews its lease every ten seconds. Kubernetes itself reports a node
+// as not ready only after 40 s, which is too late for a testnet's status. Pure, except for its own table.
 import type { KubeNode, Lease } from '../../runtime/resource.ts'
 
 /** A machine counts as lost after this time, which allows for two missed renewals and some tolerance. */

@@ -1,5 +1,6 @@
-// The Secrets of one testnet, as this process knows them. The operator may not get, list or watch Secrets, because roles cannot
-// limit that to its own. It learns them from the answers to its writes, which the chart's admission policy does limit (ADR 31).
+// The Secrets of one testnet, as this process knows them. The operator may not get, list or watch Secrets, because
+// roles cannot limit that to its own. It learns them from the answers to its writes, which the chart's admission policy
+// does limit (ADR 31).
 import { environmentSecret, GROUP_LABEL } from '../../build/names.ts'
 import { ApiError, isNotFound, isRefusal } from '../../runtime/api-error.ts'
 import { type KubeObject, type ObjectName, resources } from '../../runtime/resource.ts'
@@ -31,8 +32,8 @@ export class OwnSecrets {
   }
 
   /**
-   * Reads the Secrets that are due. `likely` returns the names of those that may exist although this process has not seen them.
-   * `read` resolves with undefined unless the Secret belongs to the testnet.
+   * Reads the Secrets that are due. `likely` returns the names of those that may exist although this process has not
+   * seen them. `read` resolves with undefined unless the Secret belongs to the testnet.
    */
   async refresh(
     likely: () => readonly string[],

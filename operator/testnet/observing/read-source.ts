@@ -1,5 +1,5 @@
-// The data of the read API, from the stores and the poller of this process. Replicas that do not lead serve it too: they
-// poll the nodes of those testnets that a client reads.
+// The data of the read API, from the stores and the poller of this process. Replicas that do not lead serve it too:
+// they poll the nodes of those testnets that a client reads.
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { NodeView, TestnetView } from '../../../api/cluster/read-api.ts'
@@ -13,8 +13,8 @@ import type { NodePoller } from './poller.ts'
 import type { Stores } from './stores.ts'
 
 /**
- * Views are cached for so long, because making those of thousands of nodes for each client would delay the renewal of the
- * lease.
+ * Views are cached for so long, because making those of thousands of nodes for each client would delay the renewal of
+ * the lease.
  */
 const MAX_AGE_MS = 250
 /** The views of this many testnets are cached. That of 5,000 nodes takes about 3 MB. */

@@ -48,7 +48,9 @@ interface CacheEntry {
   readonly spec: unknown
   readonly others: unknown
   readonly pinned: string | undefined
-  /** The genesis that was pinned when this process first saw the testnet. Later edits of the ConfigMap do not change it. */
+  /**
+   * The genesis that was pinned when this process first saw the testnet. Later edits of the ConfigMap do not change it.
+   */
   readonly genesis: Genesis | undefined
   readonly adminToken: string
   readonly blueprint: Blueprint

@@ -1,5 +1,5 @@
-// Plans the writes that turn the stored objects into the wanted ones: changed objects are applied, unwanted ones removed.
-// Objects with another owner are left alone, and StatefulSets that would read them wait.
+// Plans the writes that turn the stored objects into the wanted ones: changed objects are applied, unwanted ones
+// removed. Objects with another owner are left alone, and StatefulSets that would read them wait.
 
 import { GROUP_LABEL, groupObject } from '../../build/names.ts'
 import { setupObject } from '../../build/setup.ts'
@@ -116,8 +116,8 @@ function groupsWithLeftovers(
 }
 
 /**
- * Whether the StatefulSet has another StorageClass than the wanted one, and no volume yet. The class of a StatefulSet cannot
- * change, so it is removed with its claims and created again.
+ * Whether the StatefulSet has another StorageClass than the wanted one, and no volume yet. The class of a StatefulSet
+ * cannot change, so it is removed with its claims and created again.
  */
 function canHaveOtherVolumes(
   set: StatefulSet,

@@ -1,4 +1,5 @@
-// The parts of `expose` that depend on the running testnet: the Secrets for applications, and the addresses in the status.
+// The parts of `expose` that depend on the running testnet: the Secrets for applications, and the addresses in
+// the status.
 
 import type { ChainAccess } from '../../../api/access.ts'
 import { MAX_EXTERNAL_ADDRESSES, type TestnetStatus } from '../../../api/cluster/status.ts'
@@ -46,7 +47,10 @@ const inputOf = ({ testnet: { metadata, spec } }: TestnetWorld, { expanded, owne
   namespace: metadata.namespace ?? '',
 })
 
-/** Returns the Secrets of the exposed groups. Without `world.chain` there are only their names, and stored ones stay as they are. */
+/**
+ * Returns the Secrets of the exposed groups. Without `world.chain` there are only their names, and stored ones stay as
+ * they are.
+ */
 export function environmentSecrets(
   world: TestnetWorld,
   blueprint: Blueprint,

@@ -1,4 +1,5 @@
-// Plans the writes for a Testnet. Pure: the same world gives the same plan, and after its writes the next plan is empty.
+// Plans the writes for a Testnet. Pure: the same world gives the same plan, and after its writes the next plan
+// is empty.
 
 import { type Condition, SAME_BUILD, testnetConditions } from '../../../api/cluster/conditions.ts'
 import { AIM_EVERY_MS } from '../../../api/cluster/pod-members.ts'

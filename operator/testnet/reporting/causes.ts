@@ -1,5 +1,5 @@
-// Finds out why nodes are not ready, from the state of pods, volumes and machines and from the cluster's warnings. There is
-// one function for each cause; it names the object, the problem and the fix. Pure.
+// Finds out why nodes are not ready, from the state of pods, volumes and machines and from the cluster's warnings.
+// There is one function for each cause; it names the object, the problem and the fix. Pure.
 import { podName } from '../../build/names.ts'
 import { refusedPlace } from '../../refused-place.ts'
 import type { Event, PersistentVolumeClaim, Pod, StatefulSet } from '../../runtime/resource.ts'

@@ -15,7 +15,9 @@ const fixes: readonly (readonly [pattern: RegExp, fix: string])[] = [
     `Something refuses ${PEER_PORTS}: check network policies, and the service mesh if there is one`,
   ],
 ]
-/** The fix for any other error. A name that is not resolved in time looks like dropped packets, so it mentions DNS too. */
+/**
+ * The fix for any other error. A name that is not resolved in time looks like dropped packets, so it mentions DNS too.
+ */
 const DROPPED_PACKETS = `Something drops their packets: check that the network policies of the namespace and of the cluster allow egress and ingress between the nodes on ${PEER_PORTS}, and egress to DNS on port 53`
 
 /**

@@ -52,7 +52,10 @@ export interface PodView {
 /** At most this many characters are quoted from a message of the cluster. */
 const MAX_QUOTE = 320
 
-/** Returns the text in one line, without a full stop. A long one loses its middle, because a wrapped error ends with its cause. */
+/**
+ * Returns the text in one line, without a full stop. A long one loses its middle, because a wrapped error ends with
+ * its cause.
+ */
 export function quote(text: string): string {
   const line = text
     .replaceAll(/\s+/g, ' ')

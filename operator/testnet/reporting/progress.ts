@@ -1,5 +1,6 @@
-// Decides whether a Testnet is done, in progress or stalled. A stall fails a release at once, while a missed one only costs
-// the release's timeout, so a problem stalls only if it needs a person and has outlasted Kubernetes' own retries. Pure.
+// Decides whether a Testnet is done, in progress or stalled. A stall fails a release at once, while a missed one only
+// costs the release's timeout, so a problem stalls only if it needs a person and has outlasted Kubernetes' own
+// retries. Pure.
 
 import type { Condition } from '../../../api/cluster/conditions.ts'
 import { required } from '../../../foundation/required.ts'
@@ -58,7 +59,8 @@ export function withProgress(facts: ProgressInput, now: number): Condition[] {
   const { since, ...progress } = testnetProgress(facts, now)
   const isDone = progress.state === 'Done'
   return [
-    // kstatus waits for as long as `Ready` is false, and a suspended testnet cannot be called ready. So it has no `Ready`.
+    // kstatus waits for as long as `Ready` is false, and a suspended testnet cannot be called ready. So it has
+    // no `Ready`.
     ...facts.conditions.filter(({ type, status }) => !isDone || type !== 'Ready' || status === 'True'),
     ...progressConditions(progress, facts.testnet.metadata.generation ?? 0, since),
   ]

@@ -10,7 +10,10 @@ import { digest } from '../../runtime/drift.ts'
  * Writes that change only heights are `perTestnet` apart for each served testnet, within the bounds `min` and `max`.
  */
 const HEIGHTS_EVERY_MS = { min: 5_000, max: 30_000, perTestnet: 500 } as const
-/** While a network starts, the number of ready nodes is written when it changed by this share of all, or after this time. */
+/**
+ * While a network starts, the number of ready nodes is written when it changed by this share of all, or after
+ * this time.
+ */
 const READY_SHARE = 0.1
 const READY_EVERY_MS = 10_000
 
@@ -118,7 +121,8 @@ function matters({
     groups: groups.map(({ ready: _, ...group }) => group),
     members,
     headCount,
-    // The number of members matters only when the network is split: that of a single head changes with every lost answer.
+    // The number of members matters only when the network is split: that of a single head changes with every
+    // lost answer.
     split: headCount > 1 ? heads.map(({ members }) => members) : [],
   }
 }

@@ -15,7 +15,9 @@ import { completeChecksum, corrupt, pairOf } from './frames.ts'
 
 /** The line holds at most this many bytes, which is one second of 500 Mbit/s. */
 const MAX_HELD_BYTES = 64 * 1_024 * 1_024
-/** An ordinary user gets small receive buffers on many systems, so the kernel spreads the flows over several sockets. */
+/**
+ * An ordinary user gets small receive buffers on many systems, so the kernel spreads the flows over several sockets.
+ */
 const SOCKETS = 16
 const BUFFER_BYTES = 8 * 1_024 * 1_024
 
@@ -34,7 +36,10 @@ const TUNNEL_MTU = 65_535
 export const lineDevice = (id: number): string =>
   `gso_max_segs 1 type vxlan id ${id} remote ${LINE.host} dstport ${LINE.port} nolearning`
 
-/** Returns the properties of a link that the delay line applies, and the others. The kernel's rules count the packets of both. */
+/**
+ * Returns the properties of a link that the delay line applies, and the others. The kernel's rules count the packets
+ * of both.
+ */
 export function splitForLine({
   delayMs = 0,
   jitterMs = 0,

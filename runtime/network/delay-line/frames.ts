@@ -1,4 +1,5 @@
-// Reads and changes the datagrams of the delay line: a VXLAN header (RFC 7348), an Ethernet header and an IPv4 packet. Pure.
+// Reads and changes the datagrams of the delay line: a VXLAN header (RFC 7348), an Ethernet header and an IPv4
+// packet. Pure.
 
 const ETHERNET_AT = 8
 const IP_AT = ETHERNET_AT + 14
@@ -19,7 +20,10 @@ export function pairOf(frame: Buffer): string | undefined {
 
 export const pair = (from: string, to: string): string => `${from} . ${to}`
 
-/** Writes the checksum of TCP or UDP (RFC 1071). Senders leave it to the network card, and a virtual one never computes it. */
+/**
+ * Writes the checksum of TCP or UDP (RFC 1071). Senders leave it to the network card, and a virtual one never
+ * computes it.
+ */
 export function completeChecksum(frame: Buffer): void {
   const protocol = frame.readUInt8(IP_AT + 9)
   const start = IP_AT + (frame.readUInt8(IP_AT) & 15) * 4

@@ -11,8 +11,8 @@ const ANY = 'ip daddr & 0.0.0.0'
 export const REMOVE_GATE = `add table ${TABLE}\ndelete table ${TABLE}\n`
 
 /**
- * Returns the script for `nft -f`. A closed gate stays closed when it is applied again. Peers can connect meanwhile, and TCP sends
- * their first bytes again.
+ * Returns the script for `nft -f`. A closed gate stays closed when it is applied again. Peers can connect meanwhile,
+ * and TCP sends their first bytes again.
  * @param ports those at which clients listen for peers; without any, all but DNS is held
  * @param until when the gate stops taking orders, milliseconds since the epoch
  * @param spared the IPv4 addresses whose packets always pass

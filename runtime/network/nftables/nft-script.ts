@@ -1,8 +1,8 @@
 // Turns a plan into a script for `nft -f`, which the kernel applies completely or not at all.
 //
-// Rules look up addresses in maps whose members have timeouts: when no process is left to remove the rules, they match nothing.
-// A member that is added again keeps its old timeout (nft(8), kernels before 6.12), so each transaction flushes and refills the
-// maps.
+// Rules look up addresses in maps whose members have timeouts: when no process is left to remove the rules, they match
+// nothing. A member that is added again keeps its old timeout (nft(8), kernels before 6.12), so each transaction
+// flushes and refills the maps.
 //
 // The kernel also handles the start: all nodes get their rules before the agreed second, and no process has to run at
 // that second. Measured: the first packet is dropped 0.1 ms after it.
@@ -115,7 +115,10 @@ const tally = ({ number, addresses, end }: NumberedPart, tallied: CounterKind): 
     addresses.map(address => ({ ...address, end, value: `${tallied}${number}_${address.text.replaceAll(':', '_')}` })),
   )
 
-/** Returns for each stage a map from address to class: the kernel finds a packet's class at once, however many there are. */
+/**
+ * Returns for each stage a map from address to class: the kernel finds a packet's class at once, however many
+ * there are.
+ */
 function stageMaps({ steering }: KernelPlan): MapOfAddresses[] {
   const stages: Member[][] = []
   for (const { minor, members } of steering)
@@ -190,8 +193,8 @@ const since = ({ startsAt }: Part): string =>
   startsAt === undefined ? '' : `meta time >= ${Math.ceil(startsAt / 1_000)} `
 
 /**
- * A rule that drops an outgoing packet reports that to the sender's TCP, which then keeps the packet instead of treating it as
- * lost. A class with a blackhole scheduler drops packets silently, as a network does.
+ * A rule that drops an outgoing packet reports that to the sender's TCP, which then keeps the packet instead of
+ * treating it as lost. A class with a blackhole scheduler drops packets silently, as a network does.
  */
 const lose = { in: 'drop', out: `meta priority set ${classId(BLACKHOLE_MINOR)} return` }
 

@@ -13,7 +13,10 @@ export class PacketTotals {
   readonly #over: Record<PacketKind, number> = { in: 0, out: 0, shaped: 0 }
   #last: ReadonlyMap<string, PacketCounter> = new Map()
 
-  /** Updates the totals from all present counters, by name. Counters that are gone or were reset still count with their last value. */
+  /**
+   * Updates the totals from all present counters, by name. Counters that are gone or were reset still count with their
+   * last value.
+   */
   update(meters: ReadonlyMap<string, PacketCounter>): void {
     for (const [name, { metered, packets }] of this.#last) {
       const now = meters.get(name)

@@ -20,7 +20,8 @@ export const qdiscsOf = async (run: RunTool, { name }: Device): Promise<Qdisc[]>
   parseQdiscs(await run('tc', ['-s', '-j', 'qdisc', 'show', 'dev', name]))
 
 /**
- * Adds the classes that the plan needs. Call the returned function once no packets are steered to old classes: it removes them.
+ * Adds the classes that the plan needs. Call the returned function once no packets are steered to old classes: it
+ * removes them.
  * @throws ForeignScheduler, KernelRefused
  */
 export async function prepareSchedulers(run: RunTool, plan: KernelPlan): Promise<() => Promise<void>> {

@@ -1,7 +1,7 @@
 // Turns a plan into commands for `tc -batch` on one network device.
 //
-// Traffic that no rule steers into a class is not affected by the root (`default 0`). So after an interrupted batch, or without
-// any process of Trellis, the remaining classes receive no packets once the sets' members have expired.
+// Traffic that no rule steers into a class is not affected by the root (`default 0`). So after an interrupted batch, or
+// without any process of Trellis, the remaining classes receive no packets once the sets' members have expired.
 
 import type { ClassSettings } from '../nftables/steering.ts'
 import type { KernelPlan } from '../plan.ts'

@@ -1,5 +1,5 @@
-// Starts the programs of a node in a pod: with the paths of their scripts, and in the container of their image (ADR 30). keeper.ts is the
-// other end there.
+// Starts the programs of a node in a pod: with the paths of their scripts, and in the container of their image (ADR
+// 30). keeper.ts is the other end there.
 
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'

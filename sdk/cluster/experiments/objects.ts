@@ -26,7 +26,10 @@ const POLL_EVERY_MS = 500
 /** Deleting an experiment takes as long as lifting its faults. */
 const GONE_WITHIN_MS = 60_000
 
-/** Lists the experiments of a namespace, or of all. @throws UsageError when the cluster does not know ChaosExperiments */
+/**
+ * Lists the experiments of a namespace, or of all.
+ * @throws UsageError when the cluster does not know ChaosExperiments
+ */
 export async function listExperiments(
   cluster: Cluster,
   namespace: string | undefined,

@@ -1,4 +1,5 @@
-// Finds the result of an experiment in a cluster by its name. It needs only what the role `view` allows in the namespace.
+// Finds the result of an experiment in a cluster by its name. It needs only what the role `view` allows in
+// the namespace.
 
 import { valuesOf } from '../../../api/experiment/vary.ts'
 import type { Verdict } from '../../../api/results/verdict.ts'

@@ -94,7 +94,9 @@ const withPrivilegedScript = ({ metadata, spec }: WrittenDocument) => ({
 
 const annotationOf = (state: ScriptState) => ({ [SCRIPT_ANNOTATION]: JSON.stringify(state) })
 
-/** Publishes the script's changes and reads the runner's reports until the signal aborts. A failed request is repeated. */
+/**
+ * Publishes the script's changes and reads the runner's reports until the signal aborts. A failed request is repeated.
+ */
 async function syncScript(cluster: Cluster, stored: StoredExperiment, script: Script, signal: AbortSignal) {
   let published: ScriptState | undefined
   for (; !signal.aborted; await pause(SYNC_SCRIPT_MS, signal))

@@ -21,7 +21,9 @@ interface BranchBarsProps {
   readonly maxRows: number
 }
 
-/** Shows a bar for each branch, whose length is its share of the nodes. If rows are short, the largest branches stay. */
+/**
+ * Shows a bar for each branch, whose length is its share of the nodes. If rows are short, the largest branches stay.
+ */
 export function BranchBars({ branches, maxRows }: BranchBarsProps) {
   const area = useArea()
   // If some branches are left out, the last row says so.

@@ -1,4 +1,5 @@
-// Replaces what node/store imports. In the browser the same database interface works over IndexedDB, and there are no files.
+// Replaces what node/store imports. In the browser the same database interface works over IndexedDB, and there are
+// no files.
 export { BrowserLevel as ClassicLevel } from 'browser-level'
 
 export const readdir = async (): Promise<string[]> => []

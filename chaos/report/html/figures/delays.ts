@@ -1,5 +1,6 @@
-// Computes how long blocks took from their producer to a node: before the faults, during them, and after the network has healed.
-// Blocks that a partition held back are left out, because their delay only shows the length of the partition.
+// Computes how long blocks took from their producer to a node: before the faults, during them, and after the network
+// has healed. Blocks that a partition held back are left out, because their delay only shows the length of
+// the partition.
 
 import { UNSEEN } from '../../../../api/observing/observation.ts'
 import { required } from '../../../../foundation/required.ts'
@@ -45,7 +46,10 @@ function spread(history: RunHistory, name: DelaySpread['name'], from: number, to
   }
 }
 
-/** Returns the delay in milliseconds of each block that was made and received within the time. Blocks with which a node caught up are left out. */
+/**
+ * Returns the delay in milliseconds of each block that was made and received within the time. Blocks with which a node
+ * caught up are left out.
+ */
 export function blockDelays({ events, blocks, newcomers, began, injecting }: RunHistory, time: TimeSpan): number[] {
   return events('block').flatMap(({ node, event }) => {
     const { madeAt } = required(blocks.known.get(event.hash), 'block', event.hash)

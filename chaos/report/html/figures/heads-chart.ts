@@ -1,5 +1,6 @@
-// The first chart of a report. It has a lane for each fault, and below those a row for each node with the branches that the node
-// followed. It also marks stalls, crashes, the boundaries of the calendar, and the time of the deciding finding ("first bad moment").
+// The first chart of a report. It has a lane for each fault, and below those a row for each node with the branches that
+// the node followed. It also marks stalls, crashes, the boundaries of the calendar, and the time of the deciding
+// finding ("first bad moment").
 
 import { h } from 'preact'
 import { isCrash } from '../../../../api/observing/node-exit.ts'
@@ -140,7 +141,10 @@ function BadMoment({ at, top, bottom, axis }: AcrossRowsProps & { at: number }) 
   ]
 }
 
-/** Returns the nodes that get a row. They are grouped by their side of the first partition, and otherwise in the testnet's order. */
+/**
+ * Returns the nodes that get a row. They are grouped by their side of the first partition, and otherwise in the
+ * testnet's order.
+ */
 export function rowNames({ names, record }: RunHistory): string[] {
   const sides = record.windows.find(window => window.sides.length > 1)?.sides ?? []
   const rank = (name: string): number => {
@@ -201,7 +205,10 @@ function barsOf({ windows }: RunHistory, window: FaultWindow, kind: string | und
 /** The bars of the fault reach from `left` to `right`, and the first of them ends at `firstRight`. */
 type FaultKindProps = { kind: string } & Record<'left' | 'firstRight' | 'right' | 'y', number>
 
-/** Writes the kind into the first bar, or else to the right of the bars, or else to their left. Without room it writes nothing. */
+/**
+ * Writes the kind into the first bar, or else to the right of the bars, or else to their left. Without room it
+ * writes nothing.
+ */
 function FaultKind({ kind, left, firstRight, right, y }: FaultKindProps) {
   const width = kind.length * LETTER_WIDTH + 10
   if (firstRight - left >= width) return svg('text', { class: 'fault-name', x: left + 6, y }, kind)

@@ -135,7 +135,10 @@ export function UsageFigures({ history, axis }: OverTimeProps) {
   })
 }
 
-/** Shows the rates of the workload, and how long its transactions waited. The size does not depend on the number of operations. */
+/**
+ * Shows the rates of the workload, and how long its transactions waited. The size does not depend on the number
+ * of operations.
+ */
 export function TrafficFigures({ history, axis }: OverTimeProps) {
   const { workload } = history.record
   const series = trafficSeriesOf(history, MAX_TRAFFIC_INTERVALS)
@@ -176,7 +179,10 @@ export function TrafficFigures({ history, axis }: OverTimeProps) {
 interface TrafficFigureProps extends OverTimeProps {
   readonly title: string
   readonly intervalMs: number
-  /** Each row becomes a line. It has a value for each interval since the run began, or undefined if the interval has none. */
+  /**
+   * Each row becomes a line. It has a value for each interval since the run began, or undefined if the interval
+   * has none.
+   */
   readonly rows: readonly { readonly name: string; readonly values: readonly (number | undefined)[] }[]
   readonly note: string
 }

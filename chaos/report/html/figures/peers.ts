@@ -7,8 +7,9 @@ import { partitionsOf } from '../../../verdict/effects.ts'
 import type { ChartPoint } from '../../charts/lines.ts'
 
 /**
- * Returns how many pairs of nodes were connected across a partition, with a point at every change. It returns null if no node
- * reported such a connection. A partition only holds back the bytes of a connection, which stays open until its ends close it.
+ * Returns how many pairs of nodes were connected across a partition, with a point at every change. It returns null if
+ * no node reported such a connection. A partition only holds back the bytes of a connection, which stays open until its
+ * ends close it.
  */
 export function connectionsAcross(history: RunHistory): ChartPoint[] | null {
   const { events, nodeOf } = history

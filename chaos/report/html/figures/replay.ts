@@ -1,5 +1,5 @@
-// The figure that shows the network at evenly spaced moments of the run, with a time slider. The slider is a row of radio buttons.
-// CSS shows the moment of the checked button, so the slider needs no script.
+// The figure that shows the network at evenly spaced moments of the run, with a time slider. The slider is a row of
+// radio buttons. CSS shows the moment of the checked button, so the slider needs no script.
 
 import { h } from 'preact'
 import { plural } from '../../../../foundation/text/format.ts'
@@ -26,7 +26,10 @@ interface Moment {
   readonly at: number
   readonly caption: string
   readonly hasFault: boolean
-  /** These are the nodes on each branch. The nodes under null did not answer, and a node that had not joined yet is missing. */
+  /**
+   * These are the nodes on each branch. The nodes under null did not answer, and a node that had not joined yet
+   * is missing.
+   */
   readonly members: ReadonlyMap<BranchFate | null, readonly string[]>
 }
 

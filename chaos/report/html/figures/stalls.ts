@@ -1,10 +1,13 @@
-// Finds the times in which a node answered but had no new block. The chart of heads marks them, so that a halt does not look like
-// a growing chain.
+// Finds the times in which a node answered but had no new block. The chart of heads marks them, so that a halt does not
+// look like a growing chain.
 
 import type { RunHistory } from '../../../history/history.ts'
 import type { Stall } from '../../charts/head-row.ts'
 
-/** A stall exceeds both bounds, because shorter waits are usual. Where blocks come by chance, one gap in 400 lasts six intervals. */
+/**
+ * A stall exceeds both bounds, because shorter waits are usual. Where blocks come by chance, one gap in 400 lasts
+ * six intervals.
+ */
 const MIN_STALL = { intervals: 6, ms: 3_000 }
 
 export function stallsByNode({ record, began, ended }: RunHistory): ReadonlyMap<string, readonly Stall[]> {

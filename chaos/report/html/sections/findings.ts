@@ -1,5 +1,5 @@
-// The section with the findings of a verdict. The finding that decided the result comes first, and the others that did not pass are
-// folded below it. Then come the known bugs, the findings that passed, and the remarks.
+// The section with the findings of a verdict. The finding that decided the result comes first, and the others that did
+// not pass are folded below it. Then come the known bugs, the findings that passed, and the remarks.
 
 import { h } from 'preact'
 import type { Finding, KnownFind, Verdict } from '../../../../api/results/verdict.ts'

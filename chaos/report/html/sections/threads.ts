@@ -7,7 +7,10 @@ import { listed } from '../../../../foundation/text/listed.ts'
 import { groupThreads, type ThreadGroup, threadCountOf } from '../../evidence/thread-groups.ts'
 import { Folded, Note, Section } from './elements.ts'
 
-/** The first `unfolded` groups show their stacks, and the first `shown` their headlines. The reader can unfold up to `listed`. */
+/**
+ * The first `unfolded` groups show their stacks, and the first `shown` their headlines. The reader can unfold up
+ * to `listed`.
+ */
 const GROUPS = { unfolded: 2, shown: 8, listed: 500 }
 /** This matches the frames of locks, sleeps and system calls, which say less than their callers. */
 const LIBRARY_FRAME = /^(?:- |(?:sync|time|syscall|java|jdk|sun|Atomics)\.)/

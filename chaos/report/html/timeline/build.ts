@@ -1,5 +1,5 @@
-// Chooses what the timeline of a report holds: the entries that fit into the file, the row at which it opens, an excerpt for paper,
-// and the new kinds of log lines that link to it.
+// Chooses what the timeline of a report holds: the entries that fit into the file, the row at which it opens, an
+// excerpt for paper, and the new kinds of log lines that link to it.
 
 import type { LogLine } from '../../../../api/observing/log-line.ts'
 import type { Verdict } from '../../../../api/results/verdict.ts'
@@ -13,14 +13,22 @@ import { type RunEntry, runTimelineOf } from '../../evidence/timeline.ts'
 import { decidingFindingOf } from '../../outcome.ts'
 import { groupOfKind, type TimelineData, type TimelineRow } from './rows.ts'
 
-/** This bounds the size of all rows. A row counts as its text plus ROW_CHARS, so 250,000 lines of a usual length fit. */
+/**
+ * This bounds the size of all rows. A row counts as its text plus ROW_CHARS, so 250,000 lines of a usual length fit.
+ */
 const MAX_CHARS = 64_000_000
 const ROW_CHARS = 60
-/** The file has this many rows on each side of the opening first, so that the timeline opens before the browser has read all. */
+/**
+ * The file has this many rows on each side of the opening first, so that the timeline opens before the browser has
+ * read all.
+ */
 const NEAR_ROWS = 1_000
 /** The report shows the first `shown` new kinds of log lines. The reader can unfold up to `listed`. */
 export const NEW_KINDS = { shown: 4, listed: 200 }
-/** The excerpt has this many landmarks. Most of its other rows lie before the opening, because a cause comes before its effect. */
+/**
+ * The excerpt has this many landmarks. Most of its other rows lie before the opening, because a cause comes before
+ * its effect.
+ */
 const EXCERPT = { landmarks: 40, before: 20, after: 10 }
 /** The texts of the excerpt and of the new kinds are cut to this length. */
 const MAX_SHORT_TEXT_CHARS = 600
@@ -48,8 +56,8 @@ export interface ReportTimeline {
 }
 
 /**
- * Returns the timeline of a run. It opens at the time and the first node of the deciding finding, or else at the first fault.
- * `others` are the histories of the run's further testnets.
+ * Returns the timeline of a run. It opens at the time and the first node of the deciding finding, or else at the first
+ * fault. `others` are the histories of the run's further testnets.
  */
 export function buildTimeline(
   history: RunHistory,
@@ -109,7 +117,10 @@ function indexAt(entries: readonly RunEntry[], at: number): number {
   return low
 }
 
-/** Returns the index of the first matching entry at exactly this time. Without one, it returns the index of the nearest entry. */
+/**
+ * Returns the index of the first matching entry at exactly this time. Without one, it returns the index of the
+ * nearest entry.
+ */
 function findRow(entries: readonly RunEntry[], at: number, matches: (entry: RunEntry) => boolean): number {
   const first = indexAt(entries, at)
   for (let index = first; ; index++) {
@@ -123,7 +134,9 @@ function findRow(entries: readonly RunEntry[], at: number, matches: (entry: RunE
 const rowOfKind = (entries: readonly RunEntry[], { at, node, text }: NewKind): number =>
   findRow(entries, at, entry => entry.node === node && text.startsWith(entry.text.replace(/\n.*/s, '')))
 
-/** Returns the entries nearest to the time whose sizes add up to at most `room`. By default each entry has the size 1. */
+/**
+ * Returns the entries nearest to the time whose sizes add up to at most `room`. By default each entry has the size 1.
+ */
 function entriesAround(
   entries: readonly RunEntry[],
   at: number,

@@ -1,4 +1,5 @@
-// The section with the kinds of log lines that no client had written before the first fault. Each links to its row in the timeline.
+// The section with the kinds of log lines that no client had written before the first fault. Each links to its row in
+// the timeline.
 
 import { h } from 'preact'
 import { plural, utcTimeText } from '../../../../foundation/text/format.ts'

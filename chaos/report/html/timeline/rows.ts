@@ -1,5 +1,6 @@
-// The rows of the timeline, as the report and its script (web/report) both know them. The report renders an excerpt for paper, and
-// the script draws the rows that the reader looks at. This file does not import Preact, so that the script stays small.
+// The rows of the timeline, as the report and its script (web/report) both know them. The report renders an excerpt for
+// paper, and the script draws the rows that the reader looks at. This file does not import Preact, so that the script
+// stays small.
 
 import { utcTimeText } from '../../../../foundation/text/format.ts'
 import type { Severity } from '../../../../foundation/text/log-message.ts'
@@ -21,7 +22,9 @@ export interface TimelineData {
   readonly rows: readonly TimelineRow[]
 }
 
-/** Each group is a checkbox of the timeline, with the kinds of its entries. All other kinds belong to `other events`. */
+/**
+ * Each group is a checkbox of the timeline, with the kinds of its entries. All other kinds belong to `other events`.
+ */
 export const rowGroups: Readonly<Record<string, readonly string[]>> = {
   faults: ['fault', 'phase', 'change', 'boundary'],
   findings: ['finding', 'alarm', 'operation'],

@@ -1,5 +1,5 @@
-// The timeline of a report. The section has the filters and an empty list, which the report's script (web/report) fills from the
-// packed rows. Paper and browsers without scripts show an excerpt instead.
+// The timeline of a report. The section has the filters and an empty list, which the report's script (web/report) fills
+// from the packed rows. Paper and browsers without scripts show an excerpt instead.
 
 import { gzipSync } from 'node:zlib'
 import { h } from 'preact'

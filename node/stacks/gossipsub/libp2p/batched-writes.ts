@@ -21,7 +21,8 @@ export function batchWrites(connection: MessageStream): () => void {
       const only = batch.length === 1 ? batch[0] : undefined
       return batch.length === 0 || send(only ?? Buffer.concat(batch))
     } catch (error) {
-      // Yamux also sends on a closed connection, where an error would end the process. (Similar: libp2p/js-libp2p#3415, #3512.)
+      // Yamux also sends on a closed connection, where an error would end the process. (Similar:
+      // libp2p/js-libp2p#3415, #3512.)
       if ((error as Error).name !== 'StreamStateError') connection.abort(error as Error)
       return false
     }

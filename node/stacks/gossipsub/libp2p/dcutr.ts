@@ -15,7 +15,10 @@ export interface DcutrEvents {
   readonly onSynchronized: (peer: PeerId) => void
 }
 
-/** Replaces members that are not in the library's interface. test/process/nat.test.ts fails when an upgrade changes them. */
+/**
+ * Replaces members that are not in the library's interface. test/process/nat.test.ts fails when an upgrade
+ * changes them.
+ */
 export const dcutrService =
   ({ openHole, onSynchronized }: DcutrEvents) =>
   (components: DCUtRServiceComponents): unknown =>

@@ -1,4 +1,5 @@
-// Noise with the primitives of libsodium. Those that the library chooses need several times as long for a small message.
+// Noise with the primitives of libsodium. Those that the library chooses need several times as long for a
+// small message.
 import { hash, hkdfSync, randomBytes } from 'node:crypto'
 import type { ConnectionEncrypter, SecuredConnection } from '@libp2p/interface'
 import { type ICryptoInterface, type KeyPair, type NoiseComponents, noise } from '@libp2p/noise'
@@ -62,7 +63,9 @@ export function encryption(components: NoiseComponents): ConnectionEncrypter {
   return encrypter
 }
 
-/** A member of the library's stream that is not in libp2p's interface. No connection opens when an upgrade removes it. */
+/**
+ * A member of the library's stream that is not in libp2p's interface. No connection opens when an upgrade removes it.
+ */
 interface WithDecoder {
   readonly decoder: { lengthDecoder(buffered: { readonly byteLength: number }): number }
 }

@@ -1,5 +1,5 @@
-// Refuses connections: those of banned peers, those beyond the limits, second connections, and every dial that the node did not
-// request (kad-dht and gossipsub would otherwise dial every peer they find).
+// Refuses connections: those of banned peers, those beyond the limits, second connections, and every dial that the node
+// did not request (kad-dht and gossipsub would otherwise dial every peer they find).
 import type { ConnectionGater, PeerId as Libp2pPeerId, MultiaddrConnection } from '@libp2p/interface'
 import type { Defences } from '../../../../api/control/attack.ts'
 import { hostOf, isShared } from '../../../../foundation/net/address-host.ts'

@@ -1,4 +1,5 @@
-// The libp2p host: transports, encryption, multiplexing, identify, ping, DHT and gossipsub, with libp2p's own dialling and pruning off.
+// The libp2p host: transports, encryption, multiplexing, identify, ping, DHT and gossipsub, with libp2p's own dialling
+// and pruning off.
 
 import { identify } from '@libp2p/identify'
 import type { ConnectionGater, Libp2p, PrivateKey } from '@libp2p/interface'

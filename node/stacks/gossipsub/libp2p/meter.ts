@@ -1,5 +1,5 @@
-// Limits the rate at which peers use libp2p itself: streams of any protocol, data on them, pings, and lookups in the DHT.
-// libp2p limits only how many are open at once, so that a flood would cost its sender nothing.
+// Limits the rate at which peers use libp2p itself: streams of any protocol, data on them, pings, and lookups in the
+// DHT. libp2p limits only how many are open at once, so that a flood would cost its sender nothing.
 import type { Connection, Stream } from '@libp2p/interface'
 import type { KadDHT } from '@libp2p/kad-dht'
 import type { PeerId } from '../../../port/stack.ts'

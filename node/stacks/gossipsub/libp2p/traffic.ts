@@ -24,8 +24,8 @@ export class StreamTraffic extends Traffic {
   }
 
   /**
-   * Counts the data of the stream from now on. Wraps its methods, because a `message` listener would take data that belongs to
-   * the protocol's handler, which is added later.
+   * Counts the data of the stream from now on. Wraps its methods, because a `message` listener would take data that
+   * belongs to the protocol's handler, which is added later.
    */
   watch(stream: Stream): void {
     const label = this.#labelOf(stream.protocol)

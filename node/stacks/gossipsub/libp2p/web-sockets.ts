@@ -1,4 +1,5 @@
-// libp2p's WebSocket transport, with limits for its listener, and with errors that end one connection instead of the process.
+// libp2p's WebSocket transport, with limits for its listener, and with errors that end one connection instead of
+// the process.
 import type { Server } from 'node:net'
 import { webSockets } from '@libp2p/websockets'
 import type { ServerOptions, WebSocketServer } from 'ws'

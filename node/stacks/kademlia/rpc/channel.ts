@@ -82,7 +82,10 @@ export class Channel {
     return answer
   }
 
-  /** Makes a call with a streamed answer. Throws CallFailed. Ending the iteration early resets the stream, so it should be rare. */
+  /**
+   * Makes a call with a streamed answer. Throws CallFailed. Ending the iteration early resets the stream, so it should
+   * be rare.
+   */
   async *stream<Request, Response>(
     { path, requestSerialize, responseDeserialize }: MethodDefinition<Request, Response>,
     request: Request,
@@ -122,7 +125,8 @@ export class Channel {
     } finally {
       clearTimeout(deadline)
       signal?.removeEventListener('abort', onAbort)
-      // Node closes a connection after a thousand resets in quick succession ("rapid reset"), so only unfinished streams are reset.
+      // Node closes a connection after a thousand resets in quick succession ("rapid reset"), so only unfinished
+      // streams are reset.
       if (!complete && !stream.closed) stream.close(constants.NGHTTP2_CANCEL)
     }
   }

@@ -1,4 +1,5 @@
-// A gRPC server: grpc-js over connections that are already secure. Handlers receive the caller that the connection belongs to.
+// A gRPC server: grpc-js over connections that are already secure. Handlers receive the caller that the connection
+// belongs to.
 import { constants, type ServerHttp2Stream } from 'node:http2'
 import type { TLSSocket } from 'node:tls'
 import {
@@ -159,7 +160,10 @@ class ResponseStream<Message> {
     this.#deadline.addEventListener('abort', () => this.#release())
   }
 
-  /** Resolves when there is room for another message or the call was cancelled. Throws CallRefused when that takes too long. */
+  /**
+   * Resolves when there is room for another message or the call was cancelled. Throws CallRefused when that takes
+   * too long.
+   */
   async write(message: Message): Promise<void> {
     this.#waiting++
     this.#call.write(message, () => {
