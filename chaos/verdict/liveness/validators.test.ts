@@ -45,6 +45,10 @@ const unsigned =
       if (event.kind === 'block')
         Object.assign(event, { unsigned: event.height >= from || event.height <= upTo ? ['key-d'] : [] })
   }
+/** Every event is about a block that the final chain does not have. */
+const onlyOrphansRecorded: RecordChange = run => {
+  for (const { event } of run.events) if (event.kind === 'block') Object.assign(event, { hash: `orphan-${event.hash}` })
+}
 const unrecorded =
   (from: number, to: number): RecordChange =>
   ({ events }) => {
@@ -98,6 +102,7 @@ describe('in a rotation', () =>
       grows({ gapAfter: pausing(59_000, Infinity) }),
       turns,
     ],
+    ['no block of the final chain was recorded', 'unmeasured', 'had no block', slots, onlyOrphansRecorded],
     ['a block without a known producer may be its own', 'passed', '', stops(48), anonymous(69_000)],
     ['no block has a known producer', 'untested', 'no block names', anonymous(0)],
     ['no fault was injected', 'absent', '', stops(0), run => void run.windows.splice(0)],

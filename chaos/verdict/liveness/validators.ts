@@ -300,10 +300,8 @@ function missedBy(history: RunHistory, name: string, chain: readonly BlockFacts[
     ({ maker, isSigned, hash }, index) => maker === name || !isSigned || (chain[index - 1]?.parent ?? hash) !== hash,
   )
   const from = chain[lastIndex]?.madeAt ?? since
-  const empty =
-    history.record.testnet.blocks === 'slots'
-      ? required(emptySlots(history), 'the list of empty slots').filter(({ at }) => at > from)
-      : []
+  const slots = history.record.testnet.blocks === 'slots' ? (emptySlots(history) ?? []) : []
+  const empty = slots.filter(({ at }) => at > from)
   const made = lastIndex < 0 ? chain.length : lastIndex
   return { from, made, count: made + empty.length }
 }
