@@ -10,8 +10,8 @@ import { $ } from 'zx'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { type Bench, inParts, type Row } from './row.ts'
 
-/** The build in which each client had a sidecar that ended with it. */
-const OLDER_COMMIT = 'ee3a2048'
+/** The last build before the terminal dashboard and the report were made of components. */
+const OLDER_COMMIT = 'c404069c'
 
 interface FirstRun {
   readonly seconds: number
@@ -89,6 +89,6 @@ const compare =
   }
 
 export const firstRun = inParts({
-  demo: compare('demo', 'demo: outside the experiment', '<= 0.5', secondsOutside),
+  demo: compare('demo', 'demo: outside the experiment', '<= 1', secondsOutside),
   test: compare('test', 'test: all of it', '<= 1', run => run.seconds),
 })

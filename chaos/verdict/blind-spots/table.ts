@@ -55,7 +55,7 @@ export const blindSpotRules: readonly BlindSpotRule[] = [
 ]
 
 /** Returns the anchor that a heading has on the page. */
-export const blindSpotId = (title: string): string => title.toLowerCase().replaceAll(' ', '-')
+const blindSpotId = (title: string): string => title.toLowerCase().replaceAll(' ', '-')
 
 /** Returns the blind spots that apply to the run of one chain, in the order of the table. `findings` are those of that chain. */
 export function findBlindSpots(
