@@ -34,8 +34,8 @@ export interface ChainAccess {
 }
 
 /**
- * Returns the values as environment variables. The words `validator-0 ` and `hdPath` become
- * TRELLIS_VALIDATOR_0_HD_PATH.
+ * Returns the values as environment variables. With the prefix `validator-0 `, the field `hdPath`
+ * becomes TRELLIS_VALIDATOR_0_HD_PATH.
  */
 export const toVariables = (prefix: string, values: object, suffix = ''): Record<string, string> =>
   Object.fromEntries(
@@ -81,7 +81,7 @@ export function parametersAt(access: ServedChain, node: ServedBy): ChainAccess['
   return parameters
 }
 
-/** Returns the variables of `trellis env`. `node` gives the endpoints that have no node in their names. */
+/** Returns the variables of `trellis env`. Those without a node's name, such as TRELLIS_RPC_URL, lead to `node`. */
 export const environmentAt = (access: ServedChain, node: ServedBy): Record<string, string> => ({
   ...toVariables('', { testnet: access.testnet, node: node.name }),
   ...accessVariables({ ...access, parameters: parametersAt(access, node) }, node.endpoints),

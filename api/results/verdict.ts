@@ -1,4 +1,5 @@
-// The verdict on a recorded run.
+// The types of the verdict on a recorded run. A verdict has one *finding* for each check, which is passed, failed
+// or unknown.
 
 import type { SoakSummary } from '../experiment/soak.ts'
 import type { CoverageSummary } from '../observing/coverage.ts'
@@ -90,29 +91,29 @@ export interface Finding {
   readonly value: string
   /** The limit, for people. */
   readonly limit: string
-  /** false fails the run. null means unknown, and makes a run inconclusive that has not failed. */
+  /** `false` fails the run. `null` means unknown, which makes the run inconclusive unless another finding fails it. */
   readonly passed: boolean | null
   /**
-   * What a pass rests on, such as 4 of the unit `restart`. The count is never 0. `unjudged` counts the other answers,
-   * which proved nothing.
+   * How much evidence a pass has, such as `{ count: 4, unit: 'restart' }`. The count is never 0. `unjudged` counts the
+   * other answers, which proved nothing.
    */
   readonly checked?: { readonly count: number; readonly unit: string; readonly unjudged?: number }
   /** The cause is absent when the finding has passed. */
   readonly cause?: FindingCause
   /**
-   * The first bad moment, in milliseconds on the clock of the record. It is absent when it has passed, or is about no
-   * moment.
+   * The first bad moment, in milliseconds on the clock of the record. It is absent if the finding has passed, or
+   * concerns no particular moment.
    */
   readonly at?: number
   /** For lost data, this is when the process ended before `at`. Proofs are ordered by this time. */
   readonly causedAt?: number
-  /** The nodes whose logs may show the cause. It is absent when it has passed, or is about the whole network. */
+  /** The nodes whose logs may show the cause. It is absent if the finding has passed, or concerns all nodes. */
   readonly nodes?: readonly string[]
   /** The figures behind `value`, in the unit their name ends with. They are only displayed. */
   readonly figures: Readonly<Record<string, number>>
   /** The observations that decided the finding, in at most MAX_EVIDENCE lines. */
   readonly evidence: readonly string[]
-  /** At most MAX_SHOWN_OPERATIONS operations that prove it, the earliest first. It is absent when it has passed. */
+  /** At most MAX_SHOWN_OPERATIONS operations that prove a failure, the earliest first. A pass has none. */
   readonly operations?: readonly Operation[]
   /** The labels of the generated transactions that most likely caused a failure. It is absent if there are none. */
   readonly drafts?: readonly number[]
@@ -164,7 +165,7 @@ export interface KnownFind {
   readonly evidence: readonly string[]
 }
 
-/** A known limit through which this run can have passed although the client has a bug. It decides nothing. */
+/** A known limit of Trellis that may have hidden a bug of the client in this run. It does not change the result. */
 export interface BlindSpot {
   /** The anchor of its section in docs/reference/known-limits.md, such as `kill-of-all-nodes`. */
   readonly id: string
@@ -252,7 +253,7 @@ export interface AssertionState {
   readonly at?: number
 }
 
-/** What a run has met of a period or a fork in the chain's calendar. */
+/** Says which boundaries of one period or fork in the chain's calendar the run has crossed. */
 export interface CalendarReport {
   readonly name: string
   /** How often the chain crossed a boundary of it during the run. */
@@ -263,7 +264,7 @@ export interface CalendarReport {
   readonly unreached?: string
 }
 
-/** What nodes that changed their release have shown of the two builds. */
+/** Compares the builds before and after a change of release, as the changed nodes have reported them. */
 export interface ReleaseReport {
   readonly nodes: readonly string[]
   /** The different versions that each of them reported, in order; at most MAX_EVIDENCE. */
@@ -272,7 +273,7 @@ export interface ReleaseReport {
   readonly programs?: 'same' | 'different'
 }
 
-/** What came of one type of generated transactions. Those that were nested in others count too. */
+/** The results of one type of generated transactions. Those that were nested in others count too. */
 export interface ExercisedType {
   readonly name: string
   readonly sent: number
@@ -345,7 +346,7 @@ export interface Verdict {
    * The known bugs that the run met. The field is absent if there are none. Their checks have no finding that passed.
    */
   readonly known?: readonly KnownFind[] | undefined
-  /** The known limits that weaken a tick of this run. The field is absent if there are none. */
+  /** The known limits that weaken a passed check of this run. The field is absent if there are none. */
   readonly blindSpots?: readonly BlindSpot[] | undefined
   readonly remarks: readonly Remark[]
   /** This field is present for a soak test, whose findings are those of all its rounds. */

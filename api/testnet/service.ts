@@ -16,11 +16,11 @@ export const MAX_SERVICES = 16
 export const MAX_USED_NODES = 16
 /** The file in a service's folder in which its `prepare` leaves values for others. */
 export const OUTPUTS_FILE = 'outputs.json'
-/** The most differences between two answers that a reading lists, and the length of each text in it. */
+/** A *reading* (`readingSchema`) lists at most this many differences, and each of its texts has at most this length. */
 export const MAX_DIFFERENCES = 8
 export const MAX_READING_CHARS = 400
 
-/** Returns whether a name ends with a number, as that of every node does and that of no service. */
+/** Returns whether a name ends with a dash and a number. The name of every node does, and a service's name must not. */
 export const isNodeName = (name: string): boolean => /-\d+$/.test(name)
 
 /** Returns whether a placeholder stands for a variable of `trellis env`, which is known only once a node answers. */
@@ -50,7 +50,10 @@ export const compareSchema = z.strictObject({
   node: userRequestSchema.describe('The request to the endpoint `rpc` of its node.'),
 })
 
-/** Returns whether one of these requests names the height that the service has reached. */
+/**
+ * Returns whether a request of `compare` is pinned to the service's height, because it contains `$height`
+ * or `{height}`.
+ */
 export const isPinned = (compare: Partial<z.infer<typeof compareSchema>> | undefined): boolean =>
   /\$height\b|\{height\}/.test(JSON.stringify(compare ?? {}))
 
@@ -152,7 +155,10 @@ const failureSchema = z.object({
 })
 export type ReadingFailure = z.infer<typeof failureSchema>
 
-/** What a sidecar has just read of its service: the answer to GET /v1/service on its administration port. */
+/**
+ * A reading has the results of a service's `progress` and `compare` requests. The sidecar answers GET /v1/service on
+ * its administration port with one.
+ */
 export const readingSchema = z.object({
   /**
    * If the reading has a node and a `hash`, `height` is the height of that block on the node's chain. It is absent if
@@ -168,12 +174,14 @@ export const readingSchema = z.object({
   progressFailure: failureSchema.optional(),
   comparison: z
     .object({
-      /** Hashes of the two values, which are equal when they agree. */
+      /** `service` and `node` are the hashes of the two answers' values. */
       service: z.string().max(64),
       node: z.string().max(64),
       /** The node's value has nothing in it, so an agreement proves nothing. */
       isEmpty: z.boolean(),
-      /** The request to the node names the height that the service has reached, so its lag explains no difference. */
+      /**
+       * The node was asked about the height that the service has reached, so a lagging service explains no difference.
+       */
       isPinned: z.boolean(),
       /** The node's value in a few words. */
       summary: text,

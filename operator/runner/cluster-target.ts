@@ -94,6 +94,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
   const { api, namespace, input, secrets, pods, signal } = options
   const { experiment, expanded, stored, endsBy } = input
   const hostOf = (node: string): string => pods.of(node)?.ip ?? ''
+  // `selected` is set if the nodes are pods that somebody else has created. Each then has its observer in another pod.
   const selected = pods instanceof SelectedPods ? pods : undefined
   const url = (node: string, port: number): string => {
     const pod = (selected?.observers ?? pods).of(node)
@@ -117,6 +118,7 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
   )
   const run = stored.metadata.uid ?? stored.metadata.name
   const { agentPort } = options
+  // `direct` means that the clients connect to each other without relays, so only the kernel can apply link rules.
   const { direct } = input
   const clientOf = agentClients(pods, agentPort ?? NOWHERE_PORT, endsBy)
   const noAgents =
@@ -204,16 +206,18 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
       const reason = `lost its pod, whose processes got SIGTERM and ${POD_GRACE_SECONDS} s to end`
       history.addExits(node, [{ at: Date.now(), askedBy: 'experiment', code: null, reason }])
     },
+    // Returns the function that changes the image, or undefined if the pod already has that image.
     imageChange: (node, image) => {
       const pod = pods.of(node)
       if (!pod) throw new Error('the node has no pod')
-      const hasIt = (image ?? pod.ownImage ?? pod.image) === pod.image
-      return hasIt ? undefined : () => changeImage(api, namespace, pod, image, signal)
+      const hasImage = (image ?? pod.ownImage ?? pod.image) === pod.image
+      return hasImage ? undefined : () => changeImage(api, namespace, pod, image, signal)
     },
   }
   const agents = await Promise.all(
     (selected && !noAgents ? endpoints : []).map(({ name }) => findAgent(name, [], { pods, clientOf, signal })),
   )
+  /** Returns the abilities that a selected pod lacks, each with the reason and the fix. */
   function lacksOfSelected(node: string, pod: Pod | undefined): Lacks {
     const problem = agents.find(each => each.node === node)?.reason
     const unreached = {
@@ -252,15 +256,15 @@ export async function clusterTarget(options: ClusterTargetOptions): Promise<Clus
       interruptions: () => history.interruptionsOf(name),
     }
   })
-  const usesOthers = (name: string) => expanded.uses?.some(({ by }) => (by ? by === name : isNodeName(name)))
-  const begun = { names: expanded.nodes.map(({ name }) => name), generation: input.testnetGeneration }
+  const usesOtherTestnets = (name: string) => expanded.uses?.some(({ by }) => (by ? by === name : isNodeName(name)))
+  const atStart = { names: expanded.nodes.map(({ name }) => name), generation: input.testnetGeneration }
   const readTestnet = () => api.get(testnets, { namespace, name: facts.name }, signal)
-  const changes = followChanges(async () => changesSince(begun, await readTestnet()), signal)
+  const changes = followChanges(async () => changesSince(atStart, await readTestnet()), signal)
   const target = buildTarget(nodes, {
     testnet: facts,
     fidelity: choice.fidelity,
     endsBy,
-    linksToOthers: podRelayRows(() => endpoints.filter(({ name }) => usesOthers(name) && pods.of(name)), endsBy),
+    linksToOthers: podRelayRows(() => endpoints.filter(({ name }) => usesOtherTestnets(name) && pods.of(name)), endsBy),
     wallet: walletsOf(expanded, endpoints),
     startsWithinMs: longestStartMs(expanded),
     stopsWithinMs: longestStopMs(expanded),
@@ -287,6 +291,9 @@ export function whyNoInjector(
   return `the clients of ${expanded.name} connect directly, so only the kernel can inject faults on links, but ${reasons}; ${fix}`
 }
 
+/**
+ * Asks the node's net agent what its kernel supports. If that fails, the result has the `reason` and no `primitives`.
+ */
 async function findAgent(
   node: string,
   rows: readonly LinkRow[],
@@ -320,8 +327,8 @@ async function deletePod(
 }
 
 /**
- * Gives the node another image, or its own with null. The kubelet restarts the container, and the pod keeps its address
- * and data.
+ * Gives the node another image, or restores its original one if `image` is null. The kubelet restarts the container,
+ * and the pod keeps its address and data.
  */
 async function changeImage(
   api: Api,
@@ -343,6 +350,7 @@ async function changeImage(
   })
 }
 
+/** Returns a message if the Testnet was deleted or replaced by another of its name, and otherwise undefined. */
 async function whyGone(
   api: Api,
   namespace: string,

@@ -82,7 +82,9 @@ export class TestnetController {
     this.#setups = new SetupKeeper(parts.writer, (name, signal) => readSecret(parts.writer, name, signal))
   }
 
-  /** Brings the testnet nearer to its spec. */
+  /**
+   * Makes one step towards the Testnet's spec. `key` is `namespace/name`. It throws the errors that a retry may solve.
+   */
   async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult> {
     if (!this.#parts.stores.required.hasListed(nameOf(key).namespace ?? '')) return { requeueAfterMs: REQUEUE_MS }
     const stored = this.#stored(key)
@@ -95,51 +97,52 @@ export class TestnetController {
     }
     // A testnet without a status is new, so no experiment runs on it.
     if (stored.status && this.#parts.experimentOn(key) === 'unknown') return { requeueAfterMs: REQUEUE_MS }
-    const of = this.#memoryOf(key, stored)
+    const state = this.#memoryOf(key, stored)
     const checked = this.#checked.check(stored)
     if (!checked.valid) {
       this.#parts.poller.forget(key)
-      const plan = invalidPlan(stored, checked.problems, { statusWrittenAt: of.statusWrittenAt }, Date.now())
-      await this.#report(stored, plan, of, signal)
+      const plan = invalidPlan(stored, checked.problems, { statusWrittenAt: state.statusWrittenAt }, Date.now())
+      await this.#report(stored, plan, state, signal)
       return { requeueAfterMs: plan.requeueAfterMs }
     }
     const testnet = selectsPods(checked.valid.spec)
-      ? await this.#selectPods(key, checked.valid, of, signal)
+      ? await this.#selectPods(key, checked.valid, state, signal)
       : checked.valid
     if (!testnet) return { requeueAfterMs: REQUEUE_MS }
-    const { world, plan } = await this.#observeAndPlan(testnet, of, signal)
+    const { world, plan } = await this.#observeAndPlan(testnet, state, signal)
     if (plan.expire) {
       const { namespace, name, uid } = stored.metadata
       await this.#parts.writer.delete(testnets, { namespace, name }, { uid }, signal)
       return {}
     }
     this.#parts.poller.follow(key, this.following(world))
-    of.attachment?.guideObservers(world)
+    state.attachment?.guideObservers(world)
     const outcome = await applyPlan(plan, {
       writer: this.#parts.writer,
       memory: this.memory,
-      secrets: of.secrets,
+      secrets: state.secrets,
       world,
-      standing: wanted => of.refusals.standing(wanted, performance.now()),
+      standing: wanted => state.refusals.standing(wanted, performance.now()),
       signal,
     })
-    const learned = of.refusals.learn(outcome, plan.apply, performance.now(), Math.random)
+    // The status reports the objects that the API server has refused, so a change of them needs a new plan.
+    const refusalsChanged = state.refusals.learn(outcome, plan.apply, performance.now(), Math.random)
     // The status that says Ready must also have the addresses of what was just exposed.
     const hasExposed = outcome.taken.length > 0 && world.testnet.spec.groups.some(({ expose }) => expose)
-    const written = hasExposed ? this.#observe(testnet, of, []).stored : []
-    const after = { ...world, stored: new Map([...world.stored, ...written]), refusals: of.refusals.list() }
-    const final = learned || hasExposed ? this.planner.plan(after, Date.now()) : plan
+    const written = hasExposed ? this.#observe(testnet, state, []).stored : []
+    const after = { ...world, stored: new Map([...world.stored, ...written]), refusals: state.refusals.list() }
+    const final = refusalsChanged || hasExposed ? this.planner.plan(after, Date.now()) : plan
     await this.#report(
       stored,
       { ...final, notices: [...final.notices, ...outcome.altered.map(alteration)] },
-      of,
+      state,
       signal,
     )
     await this.#setups.keep(world, signal)
     if (outcome.transient !== undefined) throw outcome.transient
-    const refusedMs =
-      of.refusals.nextDue === undefined ? undefined : Math.max(0, of.refusals.nextDue - performance.now())
-    return { requeueAfterMs: earliest(final.requeueAfterMs, refusedMs) }
+    const retryRefusedInMs =
+      state.refusals.nextDue === undefined ? undefined : Math.max(0, state.refusals.nextDue - performance.now())
+    return { requeueAfterMs: earliest(final.requeueAfterMs, retryRefusedInMs) }
   }
 
   /** Whether the testnet has no status yet, so that all of its objects are still to be created. */
@@ -171,7 +174,7 @@ export class TestnetController {
     const { status } = testnet
     const converged = status?.conditions?.some(({ type, status }) => type === 'Converged' && status === 'True') ?? false
     const blockIntervalMs = blockIntervalOf(testnet.spec)
-    const of = { blockIntervalMs, nodes: targets.length }
+    const size = { blockIntervalMs, nodes: targets.length }
     const { pollTimes } = this.#parts
     return {
       testnet: name,
@@ -179,8 +182,8 @@ export class TestnetController {
       unready: pods
         .filter(pod => !selectsPods(testnet.spec) && isSupervised(pod) && !isReady(pod))
         .map(pod => ({ name: pod.metadata.name, host: podIpOf(pod), port: SUPERVISOR_PORT })),
-      intervalMs: pollIntervalMs({ ...of, settled: converged }, pollTimes),
-      apartMs: pollIntervalMs({ ...of, settled: true }, pollTimes),
+      intervalMs: pollIntervalMs({ ...size, settled: converged }, pollTimes),
+      apartMs: pollIntervalMs({ ...size, settled: true }, pollTimes),
     }
   }
 
@@ -211,15 +214,15 @@ export class TestnetController {
   async #selectPods(
     key: string,
     testnet: ValidTestnet,
-    of: Memory,
+    state: Memory,
     signal: AbortSignal,
   ): Promise<ValidTestnet | undefined> {
     const { api, onChange, closed } = this.#parts
-    of.attachment ??= new Attachment(api, () => onChange(key), closed)
+    state.attachment ??= new Attachment(api, () => onChange(key), closed)
     const held = this.#hold(withMembers(testnet))
-    if (!(await of.attachment.select(held.hold ? held : { testnet }, () => this.#podsOfOthers(key), signal)))
+    if (!(await state.attachment.select(held.hold ? held : { testnet }, () => this.#podsOfOthers(key), signal)))
       return undefined
-    return withMembers(testnet, of.attachment.members)
+    return withMembers(testnet, state.attachment.members)
   }
 
   /**
@@ -239,14 +242,16 @@ export class TestnetController {
     )
   }
 
+  /** Returns the testnet with the spec that a running experiment holds, if there is one (experiment-hold.ts). */
   #hold(testnet: ValidTestnet): Pick<TestnetWorld, 'testnet' | 'hold'> {
     const experiment = this.#parts.experimentOn(keyOf(testnet.metadata))
     return this.#held.hold(testnet, experiment === 'unknown' ? undefined : experiment, Date.now())
   }
 
+  /** Collects what the planner needs from the caches. `found` adds objects that were read from the API server. */
   #observe(
     testnet: ValidTestnet,
-    of: Memory,
+    state: Memory,
     found: readonly { resource: ApiResource; object: KubeObject }[],
   ): TestnetWorld {
     const { stores, poller } = this.#parts
@@ -255,49 +260,49 @@ export class TestnetController {
       stores,
       memory: this.memory,
       rounds: poller.rounds(`${namespace}/${name}`),
-      refusals: of.refusals.list(),
-      statusWrittenAt: of.statusWrittenAt,
-      token: of.token,
+      refusals: state.refusals.list(),
+      statusWrittenAt: state.statusWrittenAt,
+      token: state.token,
       // The Secrets come first, so that a plan removes them before the objects by which the next process would find
       // them.
-      found: [...of.secrets.list().map(object => ({ resource: resources.secrets, object })), ...found],
+      found: [...state.secrets.list().map(object => ({ resource: resources.secrets, object })), ...found],
       now: Date.now(),
       monotonic: performance.now(),
     })
-    of.token = world.adminToken
-    return { ...world, others: of.others, attachment: of.attachment?.stateOf(world.testnet) }
+    state.token = world.adminToken
+    return { ...world, others: state.others, attachment: state.attachment?.stateOf(world.testnet) }
   }
 
   /**
-   * Requests the objects that a first plan would create, and plans again if there are any: the stores hold only objects
-   * with our label, and another object may have the name.
+   * Plans, and checks with the API server that the objects which the plan would create do not exist. If some do, it
+   * plans again with them. The caches have only objects with our label, so they miss a foreign object of the same name.
    */
   async #observeAndPlan(
     testnet: ValidTestnet,
-    of: Memory,
+    state: Memory,
     signal: AbortSignal,
   ): Promise<{ world: TestnetWorld; plan: TestnetPlan }> {
     const { namespace, name, uid } = testnet.metadata
     const ifOwn = (secret: KubeObject | undefined) =>
       secret?.metadata.ownerReferences?.some(owner => owner.uid === uid) ? secret : undefined
-    await of.secrets.refresh(
-      () => secretsBeside(name, this.#observe(testnet, of, []).stored),
+    await state.secrets.refresh(
+      () => secretsBeside(name, this.#observe(testnet, state, []).stored),
       async secret => ifOwn(await readSecret(this.#parts.writer, { namespace, name: secret }, signal)),
       this.#parts.recheckSecretsMs,
     )
-    const observed = this.#observe(testnet, of, [])
+    const observed = this.#observe(testnet, state, [])
     const chain = await this.#chains.of(observed)
-    of.others = await findOtherTestnets(observed, { stores: this.#parts.stores, checked: this.#checked }, signal)
-    const world = { ...observed, chain, others: of.others }
+    state.others = await findOtherTestnets(observed, { stores: this.#parts.stores, checked: this.#checked }, signal)
+    const world = { ...observed, chain, others: state.others }
     const plan = this.planner.plan(world, Date.now())
     const found = await this.#getUnlisted(
       plan.apply.filter(({ resource, object }) => !world.stored.has(worldKey(resource, object.metadata.name))),
       signal,
     )
     for (const { resource, object } of found)
-      if (isSecret(resource)) of.secrets.saw(object.metadata.name, ifOwn(object))
+      if (isSecret(resource)) state.secrets.saw(object.metadata.name, ifOwn(object))
     if (found.length === 0) return { world, plan }
-    const whole = { ...this.#observe(testnet, of, found), chain }
+    const whole = { ...this.#observe(testnet, state, found), chain }
     return { world: whole, plan: this.planner.plan(whole, Date.now()) }
   }
 
@@ -323,10 +328,11 @@ export class TestnetController {
     return (await Promise.all(answers)).flat()
   }
 
+  /** Writes the plan's status, if it has one, and records its notices as Kubernetes events. */
   async #report(
     testnet: StoredTestnet,
     { status, notices }: TestnetPlan,
-    of: Memory,
+    state: Memory,
     signal: AbortSignal,
   ): Promise<void> {
     const { writer, recorder } = this.#parts
@@ -338,7 +344,7 @@ export class TestnetController {
       // The Testnet was deleted in the meantime.
       if (!written) return
       this.memory.wrote(testnets, withReadableTestnetStatus(written))
-      of.statusWrittenAt = Date.now()
+      state.statusWrittenAt = Date.now()
     }
     const { apiVersion, kind } = testnets
     for (const notice of notices) recorder.record({ ...testnet, apiVersion, kind }, { ...notice, action: 'Reconcile' })

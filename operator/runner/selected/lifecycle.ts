@@ -16,7 +16,7 @@ import { CONTAINER_STARTS_WITHIN_MS, type PodNode, type PodNodeOptions } from '.
 import { dataAfter } from './pod-facts.ts'
 import type { AskedEnd, SelectedPods } from './pods.ts'
 
-const AGAIN_MS = 100
+const POLL_EVERY_MS = 100
 const LAPSED = 'the kernel had already ended the freeze, because the net agent had stopped or its lease had run out'
 
 const unreachedText = (node: string, error: unknown): string =>
@@ -27,16 +27,17 @@ interface SelectedNodeOptions extends Pick<PodNodeOptions, 'deletePod' | 'stop' 
   readonly clientOf: (node: string) => AgentClient
 }
 
-/** Returns a node whose pod somebody else has made. */
+/** Returns the functions that kill, pause and restart a node in a pod that Trellis has not created. */
 export function selectedNode(node: string, { pods, clientOf, deletePod, stop, signal }: SelectedNodeOptions): PodNode {
   const { history, frozen } = pods
   const options = { signal, timeoutMs: LEASE_MS }
 
   async function until(isDone: () => unknown, withinMs: number): Promise<void> {
     for (const end = Date.now() + withinMs; !isDone() && !stop.aborted && Date.now() < end; )
-      await pause(AGAIN_MS, stop)
+      await pause(POLL_EVERY_MS, stop)
   }
 
+  /** Returns the id of the node's container, or undefined if it is not running. */
   function runningId(): string | undefined {
     const pod = pods.of(node) && pods.podOf(node)
     const { state, containerID } = (pod && nodeContainer(pod)) ?? {}
@@ -44,7 +45,8 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
   }
 
   /**
-   * Waits for a container that the experiment has requested, so that the kubelet's backoff does not count as healing.
+   * Waits until the kubelet has restarted a container that a fault has ended, so that its backoff does not count toward
+   * the heal time.
    */
   const untilStarted = (): Promise<void> =>
     until(() => {
@@ -58,6 +60,10 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
     return report
   }
 
+  /**
+   * Freezes the container, and keeps renewing the lease of the freeze. With `isKill`, `start` later sends SIGKILL. The
+   * result has `pid: null` if the call has changed nothing.
+   */
   async function freeze(isKill: boolean): Promise<ProcessAct> {
     await untilStarted()
     const id = runningId()
@@ -67,7 +73,7 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
       held.isKill ||= isKill
       return { pid }
     }
-    forget()
+    stopRenewing()
     const report = id && (await send(id, 'SIGSTOP'))
     if (!report || report.processes === 0) return { pid: null }
     const renew = () => clientOf(node).keepFrozen(LEASE_MS, options)
@@ -77,7 +83,8 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
     return { pid: UNKNOWN_PID, runningThreads: report.runningThreads }
   }
 
-  function forget() {
+  /** Stops renewing the lease of the freeze, and returns its entry if the node was frozen. */
+  function stopRenewing() {
     const held = frozen.get(node)
     clearInterval(held?.renewals)
     frozen.delete(node)
@@ -86,7 +93,7 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
 
   /** Continues the node's container, also if a lost runner has frozen it. */
   async function thaw(): Promise<void> {
-    const held = forget()
+    const held = stopRenewing()
     if (!pods.of(node)) return
     const wasFrozen = await clientOf(node)
       .thaw(options)
@@ -96,7 +103,9 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
     if (!wasFrozen && held && held.id === runningId()) throw new Error(LAPSED)
   }
 
-  /** Ends the container, and waits for the next one. */
+  /**
+   * Sends `first` to the container, and SIGKILL if it still runs after its stop timeout. Waits for the next container.
+   */
   async function end(id: string, first: AskedEnd['sent'][number]): Promise<ProcessAct> {
     const pod = pods.podOf(node)
     if (!pod) throw new Error('the node has no pod')
@@ -109,7 +118,7 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
       await thaw().catch(() => {})
       throw error
     })
-    forget()
+    stopRenewing()
     interruption.data = dataAfter('process', pod, pods.writesTo.get(node))
     if (processes === 0) {
       pods.asked.delete(node)
@@ -136,9 +145,9 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
     return { pid: UNKNOWN_PID, at: Math.max(sentAt, interruption.from) }
   }
 
-  /** Ends a kill, so that the kubelet starts the next container. */
+  /** Ends a kill fault: sends SIGKILL to the frozen container, so that the kubelet starts the next one. */
   async function start(): Promise<void> {
-    const held = forget()
+    const held = stopRenewing()
     if (!held || held.id !== runningId()) return await untilStarted()
     const isFrozen = await clientOf(node)
       .keepFrozen(LEASE_MS, options)
@@ -154,7 +163,7 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
     async end(action, { how }) {
       if (how === 'pod') {
         await deletePod(node)
-        forget()
+        stopRenewing()
         return { pid: UNKNOWN_PID }
       }
       if (action === 'kill') return await freeze(true)

@@ -1,5 +1,6 @@
-// Follows the pods that a Testnet selects during a run, and tells the crashes of their clients from the acts
-// of Kubernetes.
+// Watches the *selected* pods during a run: pods that somebody else has created, and that a Testnet uses as its nodes.
+// When a container ends, this decides whether the client has crashed, a fault has ended it, or Kubernetes has. The last
+// case is an *interruption* (chaos/journal/record.ts).
 
 import { AIM_EVERY_MS, ATTACH_ALLOWED, ATTACH_LABEL, type PodMember } from '../../../api/cluster/pod-members.ts'
 import { describeExit, LAST_WORDS_LINES, type ProcessExit } from '../../../api/observing/node-exit.ts'
@@ -43,7 +44,9 @@ export interface SelectedPodsOptions {
   readonly onLeaving?: OnPodLeaving | undefined
 }
 
-/** An end of a container that the experiment has asked for. */
+/**
+ * An exit of a container that a fault has requested. `id` is that of the container, and `at` is in epoch milliseconds.
+ */
 export interface AskedEnd {
   readonly id: string
   readonly at: number
@@ -57,22 +60,25 @@ export class SelectedPods implements NodePods {
   readonly images = new PodImages()
   readonly history = new PodHistory({ dataOfSelected: (node, pod) => dataAfter('pod', pod, this.writesTo.get(node)) })
   readonly observers: PodAddresses
-  /** lifecycle.ts writes these three maps, whose keys are node names. */
+  // lifecycle.ts writes the next three maps, whose keys are node names.
+  /** The mount points in which the node had files open for writing. They decide whether a restart loses data. */
   readonly writesTo = new Map<string, readonly string[]>()
+  /** The last exit that a fault has requested. */
   readonly asked = new Map<string, AskedEnd>()
+  /** The frozen container, and the timer that renews its lease. `isKill` means that the freeze stands for a kill. */
   readonly frozen = new Map<string, { readonly id: string; readonly renewals: NodeJS.Timeout; isKill: boolean }>()
   readonly #options: SelectedPodsOptions
   readonly #informer: Informer<Pod>
   readonly #pods = new Map<string, Pod>()
   readonly #listeners = new Set<(node: string) => void>()
-  readonly #noted: Interruption[] = []
+  readonly #interruptions: Interruption[] = []
   /** Why the kubelet is ending the container of each node. */
   readonly #killings = new Map<string, Interruption['reasons'][number]>()
   readonly #unready = new Map<string, Interruption>()
   readonly #others = new OtherContainers()
   #members: readonly PodMember[]
   #services: readonly Service[] = []
-  #explained: Promise<unknown> = Promise.resolve()
+  #exitsRecorded: Promise<unknown> = Promise.resolve()
 
   constructor(options: SelectedPodsOptions) {
     const { api, namespace, input } = options
@@ -81,7 +87,7 @@ export class SelectedPods implements NodePods {
     this.observers = new PodAddresses(api, namespace, input.expanded)
     this.#informer = new Informer<Pod>(api, resources.pods, {
       selection: { namespace },
-      onChange: ({ object }) => void (this.#informer.hasSynced && this.#follow(object)),
+      onChange: ({ object }) => void (this.#informer.hasSynced && this.#matchPods(object)),
     })
   }
 
@@ -103,10 +109,10 @@ export class SelectedPods implements NodePods {
     void this.#informer.run(signal)
     this.#services = (await api.page(resources.services, { namespace }, MAX_SERVICES, undefined, signal)).items
     await Promise.all([this.observers.start(signal), unlessAborted(this.#informer.synced, signal)])
-    this.#follow()
-    this.onChange(node => this.#aim(node))
+    this.#matchPods()
+    this.onChange(node => this.#aimObserver(node))
     const timer = setInterval(() => {
-      for (const { name } of this.#members) this.#aim(name)
+      for (const { name } of this.#members) this.#aimObserver(name)
       this.#noteUnready(Date.now())
     }, AIM_EVERY_MS)
     signal.addEventListener('abort', () => clearInterval(timer))
@@ -179,17 +185,17 @@ export class SelectedPods implements NodePods {
       const reasons = [reasonAt(from, 'ObserverLost', 'the pod that observes it did not run')]
       return { node, from, to, isRunning: true, reasons }
     })
-    return [...unobserved, ...this.#noted]
+    return [...unobserved, ...this.#interruptions]
   }
 
   /** Resolves when all ends of containers so far are in the history. */
   async settle(): Promise<void> {
-    await this.#explained
+    await this.#exitsRecorded
   }
 
   /**
-   * Has the observer wait until the node is silent after a fault. If the fault had no effect, the samples show that, so
-   * this never rejects.
+   * Makes the observer wait until the node is silent after a fault. If the fault had no effect, the samples show that,
+   * so this never rejects.
    */
   async expectSilence(node: string, hasEnded: boolean): Promise<void> {
     const host = this.observers.of(node)?.ip
@@ -197,7 +203,8 @@ export class SelectedPods implements NodePods {
     if (host) await confirmSilenceAt({ host, adminToken }, hasEnded).catch(() => {})
   }
 
-  #aim(node: string): void {
+  /** Tells the node's observer the current address of its pod. A failure is ignored, because a timer repeats this. */
+  #aimObserver(node: string): void {
     const host = this.observers.of(node)?.ip
     const { adminToken } = this.#options
     if (host) aimObserver({ host, adminToken }, { by: 'runner', node, pod: this.of(node) }).catch(() => {})
@@ -209,11 +216,16 @@ export class SelectedPods implements NodePods {
   }
 
   #note(interruption: Interruption): Interruption {
-    if (this.#noted.length < MAX_NODE_ERRORS / (interruption.isRequested ? 4 : 2)) this.#noted.push(interruption)
+    if (this.#interruptions.length < MAX_NODE_ERRORS / (interruption.isRequested ? 4 : 2))
+      this.#interruptions.push(interruption)
     return interruption
   }
 
-  #follow(changed?: Pod): void {
+  /**
+   * Matches the nodes to the pods in the informer's cache, and records the exits and replacements since the last call.
+   * `changed` is the pod of the latest event, which may already be gone from the cache.
+   */
+  #matchPods(changed?: Pod): void {
     const { groups } = this.#options.input.testnet.spec
     const all = this.#informer.store.list()
     const now = Date.now()
@@ -227,10 +239,10 @@ export class SelectedPods implements NodePods {
       if (before === pod) continue
       const view = (of: Pod): Pod => asNodePod(of, this.containerOf(node, of))
       const next = before && [pod, changed].find(each => each?.metadata.uid === before.metadata.uid)
-      const isTaken = next && (isTerminating(next) || next.status?.reason || isDisrupted(next))
-      if (next && !isTaken)
+      const isBeingRemoved = next && (isTerminating(next) || next.status?.reason || isDisrupted(next))
+      if (next && !isBeingRemoved)
         for (const end of newEndsOf(view(before), view(next)))
-          this.#explained = Promise.all([this.#explained, this.#explain(node, next, end, now)])
+          this.#exitsRecorded = Promise.all([this.#exitsRecorded, this.#recordExit(node, next, end, now)])
       if (before && next !== pod && next) this.history.see(node, view(next), now)
       this.history.see(node, pod && view(pod), now)
       if (pod) this.images.note(node, view(pod))
@@ -245,17 +257,22 @@ export class SelectedPods implements NodePods {
       if (address?.ip !== this.of(node)?.ip || address?.uid !== this.of(node)?.uid)
         for (const listener of this.#listeners) listener(node)
     }
+    // The pods that are left match the selection, but belong to no node of the run.
     for (const { metadata } of live.values()) {
       const name = metadata.name.slice(-63)
-      if (!this.#noted.some(({ node }) => node === name)) this.#note(changeAt(now, name, 'joined'))
+      if (!this.#interruptions.some(({ node }) => node === name)) this.#note(changeAt(now, name, 'joined'))
     }
   }
 
-  async #explain(node: string, pod: Pod, end: ContainerEnd, now: number): Promise<void> {
+  /**
+   * Records the exit of a node's container. It is an interruption if Kubernetes or a person has ended the container,
+   * and otherwise an exit of the client, with the end of its log.
+   */
+  async #recordExit(node: string, pod: Pod, end: ContainerEnd, now: number): Promise<void> {
     const container = this.containerOf(node, pod)
     const view = asNodePod(pod, container)
     const asked = [this.asked.get(node)].find(each => each?.id === end.containerID)
-    // The kubelet gives whole seconds.
+    // The kubelet reports whole seconds, so the exit lies up to 999 ms after `finishedAt`.
     const from = Math.min(now, Date.parse(end.finishedAt ?? '') || now)
     const at = Math.max(asked?.at ?? 0, Math.min(now - 1, from + 999))
     // A node may take part in the chain while it shuts down.
@@ -274,6 +291,7 @@ export class SelectedPods implements NodePods {
       data: dataAfter('process', view, this.writesTo.get(node)),
     } as const
     const reasons = [...(killing ? [killing] : []), reasonAt(at, reason, `its container ended with exit code ${code}`)]
+    // Exit code 137 is 128 plus the number of SIGKILL.
     const isKilled = code === 137 && asked?.sent.includes('SIGKILL')
     const isOutside = asked ? !isKilled && (killing || code === 137) : killing || isOutsideEnd(end, view)
     const crash = isKilled || killing ? undefined : memoryCrashOf(end, view, at)
@@ -288,7 +306,7 @@ export class SelectedPods implements NodePods {
     })
     const asRequested = asked && { askedBy: 'experiment' as const, reason: exit.reason + (asked.remark ?? '') }
     this.history.addExits(node, [crash ?? { ...exit, ...asRequested }])
-    // The crash is the client's, but the loss of its data is not.
+    // The client is to blame for the crash, but not for the loss of its data, which is recorded as an interruption.
     if (!asked && taken.data === 'lost') this.#note({ ...taken, from: now, isRequested: true, reasons })
   }
 

@@ -32,7 +32,10 @@ export interface Blueprint {
   readonly owner: ReturnType<typeof controlledBy>
   readonly expanded: ExpandedTestnet
   readonly groups: readonly BlueprintGroup[]
-  /** The objects, with all partitions at 0. Undefined when they cannot be made; `blocked` then says why. */
+  /**
+   * The objects, with the rolling update's `partition` at 0 in each StatefulSet. Undefined when they cannot be made;
+   * `blocked` then says why.
+   */
   readonly objects: readonly WantedObject[] | undefined
   readonly blocked: { readonly reason: string; readonly message: string } | undefined
 }
@@ -58,17 +61,18 @@ interface CacheEntry {
 
 export class Blueprints {
   readonly #settings: OperatorConfig
-  readonly #kept = new Map<string, CacheEntry>()
+  readonly #cache = new Map<string, CacheEntry>()
 
   constructor(settings: OperatorConfig) {
     this.#settings = settings
   }
 
+  /** Returns the testnet's blueprint. It is rebuilt only when one of its inputs has changed. */
   of(world: TestnetWorld): Blueprint {
     const { uid = '' } = world.testnet.metadata
     const { spec } = world.testnet
     const pinned = pinnedText(world)
-    const known = this.#kept.get(uid)
+    const known = this.#cache.get(uid)
     const same =
       known?.spec === spec &&
       known.others === world.others &&
@@ -77,18 +81,19 @@ export class Blueprints {
       (known.pinned === pinned || (pinned !== undefined && pinned === textOf(known.blueprint)))
     const genesis = known?.genesis ?? genesisIn(pinned)
     const blueprint = same ? known.blueprint : buildBlueprint(world, genesis, this.#settings)
-    this.#kept.delete(uid)
-    this.#kept.set(uid, { spec, others: world.others, pinned, genesis, adminToken: world.adminToken, blueprint })
-    this.#forget()
+    this.#cache.delete(uid)
+    this.#cache.set(uid, { spec, others: world.others, pinned, genesis, adminToken: world.adminToken, blueprint })
+    this.#evict()
     return blueprint
   }
 
-  #forget(): void {
+  /** Evicts the least recently used blueprints until the cache is within its limits. The newest one always stays. */
+  #evict(): void {
     let nodes = 0
-    for (const { blueprint } of this.#kept.values()) nodes += blueprint.expanded.nodes.length
-    for (const [uid, { blueprint }] of this.#kept) {
-      if ((nodes <= MAX_KEPT_NODES && this.#kept.size <= MAX_KEPT) || this.#kept.size === 1) return
-      this.#kept.delete(uid)
+    for (const { blueprint } of this.#cache.values()) nodes += blueprint.expanded.nodes.length
+    for (const [uid, { blueprint }] of this.#cache) {
+      if ((nodes <= MAX_KEPT_NODES && this.#cache.size <= MAX_KEPT) || this.#cache.size === 1) return
+      this.#cache.delete(uid)
       nodes -= blueprint.expanded.nodes.length
     }
   }
@@ -135,12 +140,14 @@ function buildBlueprint(world: TestnetWorld, genesis: Genesis | undefined, setti
 /** Returns the stored text that has the testnet's genesis, or undefined if nothing is stored yet. */
 const pinnedText = (world: TestnetWorld): string | undefined => pinnedMap(world)?.data?.[TESTNET_FILE]
 
+/** Returns the testnet's ConfigMap, unless it does not exist or belongs to another owner. */
 function pinnedMap({ testnet: { metadata }, stored }: TestnetWorld): ConfigMap | undefined {
   const object = stored.get(`${resources.configMaps.plural}/${testnetObject(metadata.name)}`) as ConfigMap | undefined
   const foreign = !object || isForeign(object, controlledBy({ apiVersion: API_VERSION, kind: 'Testnet', metadata }))
   return foreign ? undefined : object
 }
 
+/** Returns the text that the blueprint would store in the testnet's ConfigMap, to compare with `pinnedText`. */
 const textOf = ({ expanded, objects }: Blueprint): string | undefined =>
   (
     objects?.find(({ resource, object }) => isTestnetMap(expanded.name, resource.plural, object.metadata.name))

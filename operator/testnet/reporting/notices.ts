@@ -36,7 +36,7 @@ function notice(before: Condition | undefined, after: Condition | undefined): No
   if (!after || (before?.status === after.status && before.reason === after.reason)) return []
   const { type, status, reason, message } = after
   if (status === 'True') return before?.status === 'True' ? [] : [{ type: 'Normal', reason: type, note: message }]
-  // While a network starts these do not hold yet: only their loss is worth an event.
+  // The conditions after `Provisioned` are false in every start, so only a change from true gets an event.
   if (type !== testnetConditions[0]) return before?.status === 'True' && reason !== 'Suspended' ? [warning(after)] : []
   return [ordinary.has(reason) ? { type: 'Normal', reason, note: message } : warning(after)]
 }

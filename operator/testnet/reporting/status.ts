@@ -1,4 +1,4 @@
-// The status of a Testnet, which contains aggregates only, and whether a new one is worth a write.
+// Builds the status of a Testnet, which contains only aggregates, and decides when a changed status is written.
 
 import { MAX_LISTED_HEADS, type TestnetStatus } from '../../../api/cluster/status.ts'
 import type { NodeStatus } from '../../../api/observing/observation.ts'
@@ -7,12 +7,13 @@ import { followers, statusHeadGroups } from '../../../testnet/state/head-groups.
 import { digest } from '../../runtime/drift.ts'
 
 /**
- * Writes that change only heights are `perTestnet` apart for each served testnet, within the bounds `min` and `max`.
+ * A status in which only the heights have changed is written at an interval: `perTestnet` times the number of testnets
+ * that the operator serves, but at least `min` and at most `max`.
  */
 const HEIGHTS_EVERY_MS = { min: 5_000, max: 30_000, perTestnet: 500 } as const
 /**
- * While a network starts, the number of ready nodes is written when it changed by this share of all, or after
- * this time.
+ * A new number of ready nodes is written immediately if it differs by READY_SHARE of all nodes, and otherwise
+ * within READY_EVERY_MS.
  */
 const READY_SHARE = 0.1
 const READY_EVERY_MS = 10_000
@@ -88,13 +89,13 @@ export function worthWriting(
   testnets = Number.POSITIVE_INFINITY,
 ): WriteTiming {
   if (before && digest(before) === digest(after)) return 'never'
-  if (!before || digest(matters(before)) !== digest(matters(after))) return 'now'
+  if (!before || digest(urgentFields(before)) !== digest(urgentFields(after))) return 'now'
   const was = before.nodes?.ready ?? 0
   const is = after.nodes?.ready ?? 0
   if (was !== is) {
     const desired = after.nodes?.desired ?? 0
-    const edge = is === 0 || was === 0 || is === desired || was === desired
-    if (edge || Math.abs(is - was) >= READY_SHARE * desired) return 'now'
+    const isNoneOrAll = is === 0 || was === 0 || is === desired || was === desired
+    if (isNoneOrAll || Math.abs(is - was) >= READY_SHARE * desired) return 'now'
   }
   const { min, max, perTestnet } = HEIGHTS_EVERY_MS
   const everyMs = Math.min(Math.max(min, testnets * perTestnet), was === is ? max : READY_EVERY_MS)
@@ -103,7 +104,7 @@ export function worthWriting(
 }
 
 /** Returns the fields that people and tools act on, whose changes are written immediately. */
-function matters({
+function urgentFields({
   observedGeneration,
   specDigest,
   conditions = [],
