@@ -104,10 +104,15 @@ export function openProject(
 ) {
   const { docker, env } = engine
   const list = () => docker.listContainers({ all: true, filters: { label: [`${PROJECT_LABEL}=${place.project}`] } })
-  const ids = async () =>
-    new Map(
-      (await list()).map(({ Id, Labels }) => [required(Labels[SERVICE_LABEL], 'the service of container', Id), Id]),
-    )
+  async function ids(): Promise<Map<string, string>> {
+    const byService = new Map<string, string>()
+    for (const { Id, Labels } of await list()) {
+      // A container that Compose did not create may have the label of the project, but no service.
+      const service = Labels[SERVICE_LABEL]
+      if (service !== undefined) byService.set(service, Id)
+    }
+    return byService
+  }
 
   async function explain(error: unknown): Promise<never> {
     if (!(error instanceof LocalError)) throw error

@@ -25,7 +25,7 @@ import { readPodAccess } from '../planning/pod-access.ts'
 import { linkedIn, type StoredTestnets, testnets } from '../stored-testnet.ts'
 import type { TestnetWorld, ValidTestnet } from '../world.ts'
 import { storedSecretText } from './observe.ts'
-import { isReady, podIpOf } from './pods.ts'
+import { isReady } from './pods.ts'
 import type { Stores } from './stores.ts'
 
 /**
@@ -126,7 +126,8 @@ async function readOther(other: ValidTestnet, names: readonly string[], stores: 
     .filter(each => isService(each) || each.name === first || names.includes(each.name))
     .map(each => {
       const pod = stores.of(resources.pods, namespace)?.get(keyOf({ namespace, name: podName(name, each.name) }))
-      return { ...each, statusUrl: pod && isReady(pod) ? `http://${inUrl(podIpOf(pod))}:${ports.http}` : '' }
+      const ip = pod && isReady(pod) ? pod.status?.podIP : undefined
+      return { ...each, statusUrl: ip ? `http://${inUrl(ip)}:${ports.http}` : '' }
     })
   const chain = await readPodAccess(document, namespace, asked, signal)
   if (chain.silent[0]) return `${chain.silent[0]} does not answer`
