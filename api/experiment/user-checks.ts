@@ -48,7 +48,7 @@ export const userCheckFields = {
     .max(253)
     .optional()
     .describe(
-      'The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. On one machine it may be a service. From a fault that takes it down until it is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node.',
+      'The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. On one machine it may be a service. While a fault keeps the node down, and until the node is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node.',
     ),
   every: duration({ min: '100ms', max: '1h' })
     .optional()
@@ -58,7 +58,7 @@ export const userCheckFields = {
   timeout: duration({ min: '100ms', max: '1h' })
     .optional()
     .describe(
-      'The time limit of a try. With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without it, the run is inconclusive. Default: `10s` with `every`, otherwise `60s`.',
+      'The time limit of a try. With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without `every`, such a try makes the run inconclusive. Default: `10s` with `every`, otherwise `60s`.',
     ),
 }
 

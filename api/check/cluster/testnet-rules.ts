@@ -52,8 +52,8 @@ const selectionRules: readonly Rule[] = [
 ]
 
 /**
- * `client` is a name or an object, so it has no type in the definition. The API server would otherwise store `client:
- * 5`.
+ * `client` is a name or an object, so it has no type in the definition. The API server would otherwise store
+ * `client: 5`.
  */
 const clientTypeValidation: PolicyValidation = {
   expression: `${CLIENTS_IN_CEL}.all(client, type(client) == map || type(client) == string)`,
