@@ -172,6 +172,7 @@ export class ServedPods {
     return await this.#check(token)
   }
 
+  /** Asks the API server which runner has this token, and caches the answer. Concurrent calls share one check. */
   async #check(token: string): Promise<AgentCaller> {
     if (!this.#checks.has(token) && this.#checks.size >= MAX_CHECKS)
       throw new HttpError('unavailable', `${MAX_CHECKS} tokens are already being checked`)
@@ -217,6 +218,7 @@ export class ServedPods {
     await (wasConfirmed ? Promise.race([check, pause(CONFIRM_WITHIN_MS)]) : check)
   }
 
+  /** Checks that the caller may act on the pod, and writes the pod's `PodPlace` into the state folder. */
   async #placeOf(caller: AgentCaller, reference: PodReference): Promise<PodPlace> {
     const { pod, testnet, group: selected } = await this.#parts.admission.targetOf(caller, reference)
     const { metadata, status } = pod
@@ -237,6 +239,7 @@ export class ServedPods {
     return place
   }
 
+  /** Starts to serve the pod in its network namespace. `isLeftOver` means that an earlier net agent has served it. */
   async #open(
     { name, uid, address, testnet, until, labels, isOwned }: PodPlace,
     isLeftOver = false,
@@ -275,6 +278,7 @@ export class ServedPods {
     return await this.#opening.getOrInsertComputed(uid, () => open().finally(() => this.#opening.delete(uid)))
   }
 
+  /** Stops serving the pod, and removes what the net agent has put into its network namespace. */
   async #release(uid: string): Promise<void> {
     const served = this.#served.get(uid)
     if (!served) return
@@ -288,6 +292,7 @@ export class ServedPods {
     served.network.close()
   }
 
+  /** Releases the pods that are gone or no longer used, and deletes old state files. */
   async #sweep(): Promise<void> {
     for (const [uid, { links, network, delays, until, usedAt = Infinity }] of this.#served) {
       // The device of the delay line is removed from a selected pod as soon as its last packets have arrived.

@@ -1,5 +1,5 @@
-// The I/O for one Testnet that selects existing pods. It watches those pods, and tells each observer which pod to read
-// (ADR 28). A *member* is a selected pod, together with the name that it has as a node.
+// Does the I/O for one Testnet that selects existing pods. It watches those pods, and tells each observer which pod to
+// read (ADR 28). A *member* is a selected pod, together with the name that it has as a node.
 
 import { AIM_EVERY_MS, type ObserverReport, type PodMember } from '../../api/cluster/pod-members.ts'
 import { testnetDocument } from '../../api/testnet/testnet.ts'
@@ -29,8 +29,11 @@ export class Attachment {
   #optIn: { readonly at: number; readonly problem: AttachProblem | undefined } | undefined
   #problem: AttachProblem | undefined
   #pods: readonly Pod[] = []
-  /** These two maps have, for each node, the last call to its observer and the last report with the uid of its pod. */
+  /**
+   * The last call to each node's observer. `sent` is a digest of its content, and `isOpen` means that it is in flight.
+   */
   readonly #calls = new Map<string, { readonly sent: string; readonly at: number; isOpen: boolean }>()
+  /** The last report of each node's observer, with the uid of the pod that it is about. */
   readonly #reports = new Map<string, ObserverReport & { readonly uid: string | undefined }>()
 
   constructor(api: Api, onChange: () => void, closed: AbortSignal) {
@@ -134,17 +137,23 @@ export class Attachment {
     this.#watch = undefined
   }
 
+  /** Returns the member's IP address. A pod that is not live, or uses the network of its machine, has none. */
   #addressOf({ uid }: PodMember): { uid: string; ip: string } | undefined {
     const ip = this.#pods.find(pod => pod.metadata.uid === uid && isLivePod(pod) && !pod.spec?.hostNetwork)?.status
       ?.podIP
     return ip ? { uid, ip } : undefined
   }
 
+  /** Returns the observer's last report, unless that was about an earlier pod of the member. */
   #reportOf({ name, uid }: PodMember): ObserverReport | undefined {
     const report = this.#reports.get(name)
     return report?.uid === uid ? report : undefined
   }
 
+  /**
+   * Returns the first reason why a member cannot be read: its pod does not run, its observer reports a problem, or
+   * another pod has the same peer id.
+   */
   #readingProblem({ metadata }: ValidTestnet): AttachProblem | undefined {
     const firstWith = new Map<string, string>()
     for (const member of this.members) {
@@ -169,6 +178,9 @@ export class Attachment {
     return undefined
   }
 
+  /**
+   * Returns a problem unless the namespace has the label that allows Trellis to act on its pods. The answer is cached.
+   */
   async #checkOptIn(name: string, signal: AbortSignal): Promise<AttachProblem | undefined> {
     if (this.#optIn && performance.now() - this.#optIn.at < OPT_IN_EVERY_MS) return this.#optIn.problem
     const problem = await this.#api.get(resources.namespaces, { name }, signal).then(
@@ -200,4 +212,8 @@ export class Attachment {
   }
 }
 
+/**
+ * Returns a digest of an observer's configuration. The operator sends the configuration again when the observer
+ * reports another.
+ */
 const revisionOf = ({ spec }: ValidTestnet, node: string): string => digest([specDigest(spec), node])

@@ -74,7 +74,7 @@ export class ChaosController {
     this.#parts = parts
   }
 
-  /** Brings the experiments on the testnet nearer to their specs. */
+  /** Starts, follows and cleans up the experiments on one testnet. `key` is the testnet's `namespace/name`. */
   async reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult> {
     const { stores, testnetStores } = this.#parts
     const { namespace = '', name } = nameOf(key)
@@ -125,6 +125,7 @@ export class ChaosController {
     return isListed || performance.now() - this.#startedAt > LISTED_WITHIN_MS ? this.#runningOn(key) : 'unknown'
   }
 
+  /** Returns the running experiment that holds the testnet, also if it is only one of several testnets of the run. */
   #runningOn(key: string): ExperimentHold | undefined {
     const { namespace = '', name } = nameOf(key)
     const store = this.#parts.stores.of(experiments, namespace)
@@ -135,6 +136,7 @@ export class ChaosController {
     return undefined
   }
 
+  /** Returns the result of `enforcedSince`. It asks the API server only if an unfinished experiment is privileged. */
   async #policySince(world: ChaosWorld, signal: AbortSignal): Promise<number | undefined> {
     const { api, runner, limits } = this.#parts
     if (runner.commands === undefined) return undefined
@@ -145,6 +147,7 @@ export class ChaosController {
     return isNeeded ? await enforcedSince(api, runner.commands, signal) : undefined
   }
 
+  /** Looks for an unfinished rollout of the selected pods, if an experiment with `testnetVersion` waits to start. */
   async #rollout({ namespace, storedTestnet, experiments }: ChaosWorld, signal: AbortSignal) {
     const members = storedTestnet?.status?.members ?? []
     const isWaitingGate = (each: StoredExperiment): boolean =>
@@ -202,7 +205,10 @@ export class ChaosController {
     }
   }
 
-  /** Returns the plan, with the status `Failed` if it gives up a run whose journal already proves a failure. */
+  /**
+   * If the plan gives up a running experiment as `Inconclusive`, this judges its journal, and changes the status to
+   * `Failed` if that proves a failure.
+   */
   async #withProvedFailure(plan: ExperimentChanges, signal: AbortSignal): Promise<ExperimentChanges> {
     const { experiment } = plan
     if (plan.status?.phase !== 'Inconclusive' || !isRunning(experiment)) return plan

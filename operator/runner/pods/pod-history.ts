@@ -50,6 +50,7 @@ export interface PodHistoryOptions {
 export class PodHistory {
   readonly #exits = new Map<string, readonly NodeExit[]>()
   readonly #interruptions: Interruption[] = []
+  /** The interruption of each node that has not ended yet. */
   readonly #open = new Map<string, Interruption>()
   /**
    * The last wait for DNS of each node. Its container runs during that wait, so it is not among the open interruptions.
@@ -81,6 +82,7 @@ export class PodHistory {
     return this.#interruptions.filter(each => each.node === node)
   }
 
+  /** Returns the node's latest interruption, apart from waits for DNS. */
   lastOf(node: string): Interruption | undefined {
     return this.#interruptions.findLast(each => each.node === node && !isWait(each))
   }
@@ -113,7 +115,7 @@ export class PodHistory {
       { ...this.#lossOf(node, this.#pods.get(node)), isRequested: true },
       reasonAt(now, 'Deleted'),
     )
-    return this.#takingBack(node, begun)
+    return this.#undoOf(node, begun)
   }
 
   /** Notes that the runner is about to end the node's container. */
@@ -121,14 +123,15 @@ export class PodHistory {
     const pod = required(this.#pods.get(node), 'the pod of node', node)
     this.#leaving.set(node, nodeContainer(pod)?.containerID)
     const interruption = this.#begin(node, { takes: 'process', isRequested: true }, reasonAt(now, 'Signalled'))
-    return { interruption, takeBack: this.#takingBack(node, interruption) }
+    return { interruption, takeBack: this.#undoOf(node, interruption) }
   }
 
   #lossOf(node: string, pod: Pod | undefined): Pick<Interruption, 'takes' | 'data'> {
     return pod && this.#dataOfSelected ? { takes: 'pod', data: this.#dataOfSelected(node, pod) } : lossOf(pod)
   }
 
-  #takingBack(node: string, begun: Interruption): () => void {
+  /** Returns a function that removes the expected interruption again, for when the runner's request has failed. */
+  #undoOf(node: string, begun: Interruption): () => void {
     return () => {
       this.#leaving.delete(node)
       this.#open.delete(node)
@@ -152,10 +155,10 @@ export class PodHistory {
     const wait = waitOf(pod, now)
     const isNew = wait && JSON.stringify(wait) !== JSON.stringify(isSame && waitOf(before, now))
     const open = this.#open.get(node)
-    if (isNew && open) this.#add(open, wait)
+    if (isNew && open) this.#addReason(open, wait)
     // The first start of a node that joins later interrupts nothing.
     else if (isNew && (endsOf(pod).length > 0 || nodeContainer(pod)?.state?.running)) this.#begin(node, {}, wait)
-    this.#settle(node, now)
+    this.#closeIfRunning(node, now)
   }
 
   /**
@@ -165,7 +168,7 @@ export class PodHistory {
   reached(node: string, uid: string, { at, problem }: { readonly at: number; readonly problem?: string }): void {
     if (this.#pods.get(node)?.metadata.uid !== uid) return
     if (problem === undefined) {
-      if (this.#unreachable.delete(node)) this.#settle(node, at)
+      if (this.#unreachable.delete(node)) this.#closeIfRunning(node, at)
     } else if ((this.lastOf(node)?.to ?? 0) < at && !this.#open.has(node)) {
       this.#unreachable.add(node)
       this.#begin(node, {}, reasonAt(at, 'Unreachable', problem))
@@ -176,16 +179,17 @@ export class PodHistory {
   explain(node: string, reason: string, message: string, now: number): void {
     const last = this.lastOf(node)
     const explanation = reasonAt(now, reason, message)
-    if (last && !last.isRequested && now - (last.to ?? now) < EXPLAINS_WITHIN_MS) this.#add(last, explanation)
+    if (last && !last.isRequested && now - (last.to ?? now) < EXPLAINS_WITHIN_MS) this.#addReason(last, explanation)
     else this.#explanations.set(node, explanation)
   }
 
+  /** Records what has changed between two states of the same pod: containers that have ended, and a new image. */
   #compare(node: string, before: Pod, pod: Pod, now: number): void {
-    for (const end of newEndsOf(before, pod)) this.#ended(node, end, now)
+    for (const end of newEndsOf(before, pod)) this.#recordEnd(node, end, now)
     // A process with an image of its own has a container that no fault ends.
     const otherEnds = (of: Pod) => containersOf(of).filter(isOfProcess).flatMap(endsIn)
     const knownOthers = otherEnds(before).map(idOf)
-    for (const end of otherEnds(pod)) if (!knownOthers.includes(idOf(end))) this.#stopped(node, end, now)
+    for (const end of otherEnds(pod)) if (!knownOthers.includes(idOf(end))) this.#recordStop(node, end, now)
     if (imageOf(before) === imageOf(pod)) return
     const isRequested = [before, pod].some(({ metadata }) => metadata.annotations?.[OWN_IMAGE_ANNOTATION])
     this.#leaving.set(node, nodeContainer(pod)?.containerID)
@@ -193,7 +197,10 @@ export class PodHistory {
     this.#begin(node, terms, reasonAt(now, 'ImageChanged', imageOf(pod)))
   }
 
-  #ended(node: string, end: ContainerEnd, now: number): void {
+  /**
+   * Records an unexpected end of the node's container, as an interruption if it came from outside, or else as an exit.
+   */
+  #recordEnd(node: string, end: ContainerEnd, now: number): void {
     if (end.containerID !== undefined && end.containerID === this.#leaving.get(node)) return
     if (this.#dataOfSelected) {
       this.#close(node, now)
@@ -208,7 +215,7 @@ export class PodHistory {
       readMemoryKill(end) ||
       OUTSIDE_ENDS.includes(end.reason ?? '')
     ) {
-      this.#stopped(node, end, now, stoppedAt)
+      this.#recordStop(node, end, now, stoppedAt)
       return
     }
     // The program of an image without a node supervisor has ended, or the node supervisor has given up on its node.
@@ -227,7 +234,7 @@ export class PodHistory {
    * Records a container that was stopped from outside or ran out of memory. `stoppedAt` is when its node supervisor got
    * SIGTERM.
    */
-  #stopped(node: string, end: ContainerEnd, now: number, stoppedAt?: number): void {
+  #recordStop(node: string, end: ContainerEnd, now: number, stoppedAt?: number): void {
     const at = Math.min(now, stoppedAt ?? (Date.parse(end.finishedAt ?? '') || now))
     const message = stoppedAt ? 'a container got SIGTERM' : `a container ended with exit code ${end.exitCode}`
     this.#unreachable.delete(node)
@@ -244,6 +251,7 @@ export class PodHistory {
     this.#begin(node, { takes: 'process' }, reason)
   }
 
+  /** Opens an interruption at `reason.at`, and ends the node's previous one there. */
   #begin(node: string, terms: Pick<Interruption, 'takes' | 'data' | 'isRequested'>, reason: Reason): Interruption {
     this.#close(node, reason.at)
     this.#endWait(node, reason.at)
@@ -255,6 +263,7 @@ export class PodHistory {
     return this.#keep(begun)
   }
 
+  /** Adds the interruption to the list if there is room, and returns it in either case. */
   #keep(begun: Interruption): Interruption {
     // Requested interruptions may fill only half of the list. That leaves room for the others, which prevent a pass.
     if (this.#interruptions.length < MAX_NODE_ERRORS / (begun.isRequested ? 2 : 1)) this.#interruptions.push(begun)
@@ -266,13 +275,14 @@ export class PodHistory {
     if (wait) wait.to ??= Math.max(wait.from, now)
   }
 
-  #add({ reasons }: Interruption, reason: Reason): void {
+  /** Appends a reason. If the list is full, the new reason replaces the last one. */
+  #addReason({ reasons }: Interruption, reason: Reason): void {
     if (reasons.length === MAX_INTERRUPTION_REASONS) reasons.pop()
     reasons.push(reason)
   }
 
   /** Ends the node's interruption if its container runs again. */
-  #settle(node: string, now: number): void {
+  #closeIfRunning(node: string, now: number): void {
     const pod = this.#pods.get(node)
     const { state, containerID } = (pod && nodeContainer(pod)) ?? {}
     if (!pod || !state?.running || waitOf(pod, now) || this.#unreachable.has(node)) return

@@ -140,6 +140,7 @@ export class Leader implements WriteGuard {
     }
   }
 
+  /** Reads the lease if necessary, and then acquires it, renews it, or follows its holder. */
   async #step(signal: AbortSignal): Promise<void> {
     if (!this.#leading || !this.#fresh) {
       this.#state = observed(this.#state, await this.#read(signal), now())
@@ -157,6 +158,7 @@ export class Leader implements WriteGuard {
     if (mayWrite(this.#state, now())) this.#lead()
   }
 
+  /** Allows writes after a successful write of the lease, and sets a timer that stops them if no renewal follows. */
   #lead(): void {
     clearTimeout(this.#watchdog)
     this.#watchdog = setTimeout(() => this.#expire(), Math.max(0, mayWriteUntil(this.#state) - now()) + 1)
@@ -189,6 +191,7 @@ export class Leader implements WriteGuard {
     this.#options.onNote?.({ kind: 'following', holder })
   }
 
+  /** Ends the term permanently, and aborts the writes in flight. */
   #lose(message = 'another process may lead now'): void {
     clearTimeout(this.#watchdog)
     if (this.#term.signal.aborted) return
