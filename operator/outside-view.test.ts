@@ -89,6 +89,7 @@ describe('an experiment', () => {
   test.each<[string, StoredExperiment]>([
     ['is over', stored(over)],
     ['only makes runs', stored({ phase: 'Pending' }, { repeat: 3 })],
+    ['only makes runs of its variations', stored({ phase: 'Pending' }, { variations: { seed: ['1', '2'] } })],
     ['names no testnet', stored({}, { testnet: 3 })],
   ])('is not shown when it %s', (_, experiment) => {
     expect(shown(experiment)).toEqual([])
@@ -111,6 +112,7 @@ describe('an experiment', () => {
     ['not while it runs', stored({}), { phase: 'Injecting', ...complete('False') }, undefined],
     ['not when nothing was written', stored({}), undefined, undefined],
     ['not when its runs are', stored({}, { schedule: {} }), over, undefined],
+    ['not when the runs of its variations are', stored({}, { variations: { seed: ['1', '2'] } }), over, undefined],
   ])('is counted %s', (_, before, after, outcome) => {
     const counted = outcomeOf(before, after)
     if (outcome) expect(counted).toMatchObject(outcome)

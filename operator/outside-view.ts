@@ -5,6 +5,7 @@ import { isProgressCondition, SAME_BUILD } from '../api/cluster/conditions.ts'
 import type { ExperimentStatus } from '../api/cluster/status.ts'
 import { readTraffic } from '../api/cluster/status-texts.ts'
 import { followsChain } from '../api/testnet/roles.ts'
+import { type ChaosExperiment, isSeries } from '../chaos/experiment/schema.ts'
 import type { OutsideView, RunOutcome } from '../testnet/state/outside-metrics.ts'
 import type { SeenExperiment, SeenTestnet } from '../testnet/state/outside-view.ts'
 import { latestEnd } from './chaos/deadlines.ts'
@@ -47,8 +48,8 @@ function seenTestnets(source: Source): SeenTestnet[] {
 }
 
 /**
- * Returns one entry for each testnet of the experiment, or none if the experiment is over. An experiment with
- * `schedule` or `repeat` gets none either, because each of its runs is an experiment with its own entries.
+ * Returns one entry for each testnet of the experiment, or none if the experiment is over. A series gets none
+ * either, because each of its runs is an experiment with its own entries.
  */
 function seenExperiments(stored: StoredExperiment): SeenExperiment[] {
   const { metadata, status = {} } = stored
@@ -86,7 +87,5 @@ export function outcomeOf(stored: StoredExperiment, after: ExperimentStatus | un
 const isComplete = (status: ExperimentStatus | undefined): boolean =>
   status?.conditions?.some(({ type, status }) => type === 'Complete' && status === 'True') ?? false
 
-function hasRuns({ spec }: StoredExperiment): boolean {
-  const { schedule, repeat } = (spec ?? {}) as { schedule?: unknown; repeat?: unknown }
-  return schedule !== undefined || repeat !== undefined
-}
+/** Returns whether the experiment is a series. Its spec may be invalid, because only the presence of fields counts. */
+const hasRuns = ({ spec }: StoredExperiment): boolean => isSeries({ spec: (spec ?? {}) as ChaosExperiment['spec'] })
