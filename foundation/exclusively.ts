@@ -13,7 +13,10 @@ export class LockBusy extends Error {
   override readonly name = 'LockBusy'
 }
 
-/** Runs `work` while no other process on this machine holds the lock. Throws LockBusy when it is not free in time. */
+/**
+ * Runs `work` while this process holds the lock, which is the folder `path` with one entry that names its holder.
+ * @throws LockBusy if the lock is not free within `withinMs`
+ */
 export async function exclusively<T>(path: string, withinMs: number, work: () => Promise<T>): Promise<T> {
   const own = `${process.pid}-${randomUUID()}`
   const deadline = performance.now() + withinMs

@@ -21,8 +21,8 @@ export const platformPackage = (): string =>
   `${JSON.parse(readFileSync(join(packageFolder(), 'package.json'), 'utf8')).name}-${process.platform}-${process.arch}`
 
 /**
- * Returns the folder of that package if it is installed in our version. Otherwise returns that of Trellis, as in
- * a clone.
+ * Returns the folder of the platform's package, if that is installed and has the same version as Trellis. Otherwise, as
+ * in a git clone, returns the folder of Trellis.
  */
 export function platformFolder(): string {
   const load = createRequire(join(packageFolder(), 'package.json'))

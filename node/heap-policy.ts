@@ -4,6 +4,7 @@
 import { performance } from 'node:perf_hooks'
 import { setFlagsFromString } from 'node:v8'
 
+/** How often the load of the process is measured. One such interval is a tick. */
 const TICK_MS = 1_000
 /** A tick with less working time than this counts as calm. */
 const CALM_MS = 200
@@ -19,7 +20,8 @@ const TRANSACTION_MS = 1
 const STARTED_AFTER_MS = 15_000
 
 /**
- * Node cuts small buffers out of slabs, and one buffer that lives long, such as a hash, keeps its whole slab in memory.
+ * The flags of V8, and the size of the slabs out of which Node cuts small buffers. A calm node has small slabs, because
+ * one buffer that lives long, such as a hash, keeps its whole slab in memory.
  */
 const settings = {
   calm: { flags: '--semi-space-growth-factor=1 --heap-growing-percent=60', slabBytes: 8_192 },
@@ -46,7 +48,9 @@ const builtInModules = [
 
 export interface NodeWorkload {
   readonly state: keyof typeof settings
-  /** The excess goes from 0 to BURST_MS. The state changes only at these ends. */
+  /**
+   * The sum of the working time above `CALM_MS` per tick, from 0 to `BURST_MS`. The state changes only at these ends.
+   */
   readonly excessMs: number
 }
 

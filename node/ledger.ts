@@ -1,5 +1,5 @@
-// Everything that happens to the chain: import, votes, the pool and production. It knows no peers, and reports to the
-// network through `ChainListener`.
+// The chain side of a full node. It wires together block import, votes, the transaction pool and block production. It
+// knows no peers, and reports to the network side (network.ts) through `ChainListener`.
 
 import { trueTimeOf } from '../api/control/time-jumps.ts'
 import { type SigningKey, signingKey } from '../foundation/secrets/ed25519.ts'
@@ -188,6 +188,7 @@ export class Ledger {
     return this.votes.addCertificate(bytes)
   }
 
+  /** Fetches the pooled transactions of a peer that has completed its handshake. */
   peerReady(peer: PeerId, stack: Stack, capabilities: readonly string[]): void {
     this.mempool.pull(stack, peer, capabilities)
   }
@@ -216,6 +217,7 @@ export class Ledger {
     return this.votes.finalized
   }
 
+  /** True if `begin` has something to start: block production or load. */
   get hasWork(): boolean {
     return this.#producer !== undefined || this.#context.config.load !== undefined
   }
@@ -224,10 +226,12 @@ export class Ledger {
     return this.chain.genesis.validators.length === 1 && this.#producer !== undefined
   }
 
+  /** This is set if the validator started without a record of what it has signed, because it is new or was wiped. */
   get unrecorded(): UnrecordedValidator | undefined {
     return this.#unrecorded
   }
 
+  /** Starts to vote and to produce blocks. The network calls it when the node has caught up with its peers. */
   begin(): void {
     const height = Math.max(this.chain.head.height, this.#listener?.checkedHeight() ?? 0)
     this.#voter?.join(height).catch(error => this.#context.failed('vote', error))
@@ -264,7 +268,7 @@ export class Ledger {
         return pool.select(address => chain.account(address), config.genesis.maxBlockBytes, lots)
       },
       carriers: payloads && (() => this.#betweenBlocks('own payload', () => payloads.build(key, clock()))),
-      deliver: block => this.#deliver(block).catch(error => failed('own block', error)),
+      deliver: block => this.#importOwnBlock(block).catch(error => failed('own block', error)),
       now: clock,
       mayProduce,
       checkedHeight: () => this.#listener?.checkedHeight() ?? 0,
@@ -283,7 +287,7 @@ export class Ledger {
     return this.importer.exclusive(work).catch(error => void this.#context.failed(name, error))
   }
 
-  async #deliver(block: Block): Promise<void> {
+  async #importOwnBlock(block: Block): Promise<void> {
     await this.importer.giveWay(block)
     const hash = blockHash(block.header.message)
     const outcome = await this.importer.checkBodyAndImport(block, hash, 'self', this.#context.now())
@@ -318,6 +322,7 @@ export class Ledger {
     this.#producer?.clockJumped()
   }
 
+  /** Updates the pool after a move of the head, and tells the observer, the network, the producer and the voter. */
   #headMoved(change: Reorg, reverted: readonly SignedTransaction[], applied: readonly SignedTransaction[]): void {
     const { chain, payloads } = this
     // An execution client has a pool of its own.

@@ -1,5 +1,7 @@
 // The network side of a node. It handles the stack's callbacks, and ties together handshakes, sync, dialling and
 // penalties. The chain side is ledger.ts.
+// A *stack* is one of the network protocols behind port/stack.ts. A node is *stranded* when it is behind and its peers
+// no longer have the blocks that it lacks, so that only a snapshot can help.
 
 import { aheadMsAt } from '../api/control/time-jumps.ts'
 import { expectedPeers } from '../api/control/wipe.ts'
@@ -243,8 +245,8 @@ export class Network implements StackEvents, ChainListener {
   }
 
   /**
-   * Turns a failure into `ignore`, because callbacks must not throw. It is a defect of this node, and not of the
-   * message.
+   * Logs a failed validation and turns it into `ignore`, because the stack's callbacks must not throw. Such a failure
+   * is a defect of this node, and not of the message.
    */
   #orIgnore(work: string, verdict: Promise<ValidationResult>): Promise<ValidationResult> {
     return verdict.catch(error => {
@@ -337,6 +339,7 @@ export class Network implements StackEvents, ChainListener {
     this.#snapshotSyncer = this.#createSnapshotSyncer()
   }
 
+  /** Starts the download of a snapshot once the node has been stranded for `STRANDED_MS`. */
   #takeSnapshotIfStranded(): void {
     const { chain } = this.#ledger
     const statuses = new Map<PeerId, Status>()
@@ -372,6 +375,7 @@ export class Network implements StackEvents, ChainListener {
     })
   }
 
+  /** Installs the downloaded snapshot, or reports why there is none, and resumes the sync of blocks. */
   async #resumeAfter(outcome: SnapshotOutcome): Promise<void> {
     const isInstalled = outcome.kind === 'assembled' && (await this.#ledger.install?.(outcome.snapshot))
     if (!isInstalled)
@@ -415,7 +419,7 @@ export class Network implements StackEvents, ChainListener {
 
   /**
    * Starts production and load once a peer is known to be on our chain and we have caught up, or alone after a while. A
-   * validator without a record of its signatures also waits for its gate.
+   * validator without a record of its signatures also waits until its `SigningGate` lets it sign.
    */
   #beginWhenReady(): void {
     if (!this.#ledger.hasWork) return

@@ -1,4 +1,4 @@
-// What every part of one node shares.
+// The configuration, clocks and reporting that node.ts gives to every part of one built-in node.
 
 import type { NodeConfig } from '../api/configs/node-config.ts'
 import type { TimeJump } from '../api/control/time-jumps.ts'

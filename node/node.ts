@@ -169,7 +169,7 @@ export class Node {
     await this.#followJumps()
     await this.#hostFaults.start()
     const { log, now } = this.#context
-    const parts = await this.#assemble()
+    const parts = await this.#openParts()
     this.#parts = parts
     const { chain } = parts.ledger
     const { stack } = parts.network
@@ -179,7 +179,7 @@ export class Node {
       genesis: chain.genesisHash,
       peerId: stack.id,
     })
-    this.#measure()
+    this.#registerMetrics()
     if (this.#wiring.servesHttp) await this.#serve()
     await parts.network.start()
     this.#load?.run(this.#stopped.signal).catch(error => this.#context.failed('load', error))
@@ -200,6 +200,7 @@ export class Node {
     return required(this.#parts, 'the open store of the node')
   }
 
+  /** Tells the ledger and the partition watch whenever an experiment makes the chain's time jump ahead. */
   async #followJumps(): Promise<void> {
     const { time } = this.#faultHost
     time.onJump = () => {
@@ -245,7 +246,7 @@ export class Node {
     await Promise.all(this.#servers.map(server => server.close()))
     await this.#recovering
     if (this.#parts === undefined) return
-    await this.#settle(this.#parts)
+    await this.#shutDownParts(this.#parts)
     this.#links.stop()
     if (!this.#storeFailure) await this.#runMaintenance(this.#parts)
     this.#context.metrics.stop()
@@ -261,18 +262,18 @@ export class Node {
     this.#recovering = this.#recover()
   }
 
-  /** Resolves when the node works again, or stops. */
+  /** Reopens the store and rejoins the network, with retries. Resolves when the node works again, or is stopped. */
   async #recover(): Promise<void> {
     const { config, log } = this.#context
     const { signal } = this.#stopped
     for (;;) {
-      await this.#settle(this.#currentParts)
+      await this.#shutDownParts(this.#currentParts)
       await this.#currentParts.ledger.store.close()
       await pause(REOPEN_MS, signal)
       if (signal.aborted) return
       try {
         await probeDirectory(config.dataDir)
-        const parts = await this.#assemble(this.#currentParts.ledger.store.failure)
+        const parts = await this.#openParts(this.#currentParts.ledger.store.failure)
         this.#parts = parts
         await parts.network.start()
         if (parts.ledger.store.failure) throw parts.ledger.store.failure
@@ -286,13 +287,14 @@ export class Node {
   }
 
   /** Resolves when nothing uses the store any more, apart from HTTP. */
-  async #settle({ ledger, leave }: Parts): Promise<void> {
+  async #shutDownParts({ ledger, leave }: Parts): Promise<void> {
     await leave()
     await ledger.importer.settled()
     await this.#maintaining
   }
 
-  async #assemble(lastFailure?: StoreError): Promise<Parts> {
+  /** Opens the store, and creates the ledger and the network on it. The network is not started yet. */
+  async #openParts(lastFailure?: StoreError): Promise<Parts> {
     const { config, log } = this.#context
     const { store, chain } = await openStoredChain({ config, log, lastFailure, onFailure: () => this.#storeFailed() })
     try {
@@ -350,7 +352,7 @@ export class Node {
     return { ledger, network, partition, view, leave }
   }
 
-  #measure(): void {
+  #registerMetrics(): void {
     const { config, metrics, observer, now, jumps } = this.#context
     const { clockOffset } = observer
     metrics.onScrape(() => measure(metrics, { ...this.#currentParts, links: this.#links, clockOffset, now, jumps }))
@@ -369,6 +371,7 @@ export class Node {
     metrics.get('trellis_node_checkpoint_interval').set(config.genesis.checkpointInterval)
   }
 
+  /** Feeds the node's block events to the partition watch, which tells peering when to look for other peers. */
   #watchForPartition(chain: Chain, { stack, peering, syncer }: Network) {
     const { config, observer, clock } = this.#context
     const { keeper } = peering
@@ -388,6 +391,7 @@ export class Node {
     return { partition, unsubscribe }
   }
 
+  /** Starts the administration server and the public HTTP server. */
   async #serve(): Promise<void> {
     const { config, log, metrics, observer } = this.#context
     const { host, http, admin } = config.listen

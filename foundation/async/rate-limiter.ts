@@ -55,6 +55,7 @@ export class RateLimiter<Key> {
     dropOldest(this.#arrivals, this.#maxKeys)
   }
 
+  /** Returns the theoretical arrival time that the key would have after taking `cost` items. */
   #arrival(key: Key, now: number, cost: number): number {
     return Math.max(this.#arrivals.get(key) ?? now, now) + cost * this.#intervalMs
   }

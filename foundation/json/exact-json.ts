@@ -1,5 +1,5 @@
-// JSON whose whole numbers keep all their digits. Amounts are often above 2^53, where a double makes different
-// ones equal.
+// Parses JSON so that whole numbers keep all their digits. Token amounts are often above 2^53, where `JSON.parse`
+// rounds different numbers to the same double.
 import { required } from '../required.ts'
 
 /** A whole number that is too large for a double to hold exactly. `JSON.stringify` writes it as a number. */

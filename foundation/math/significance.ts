@@ -45,9 +45,9 @@ export const batchMeans = (values: readonly number[], size: number): number[] =>
   )
 
 /**
- * Returns the p-value of Student's t-test for a ratio between two mean times. The null hypothesis is that the ratio is 1.
- * `samples` are the times from which the ratio was estimated. Pass one sample if the other mean is known exactly. Two samples are
- * assumed to have the same relative scatter. Returns 1 if there are too few times.
+ * Returns the p-value of Student's t-test for a ratio between two mean times. The null hypothesis is that the ratio is
+ * 1. `samples` are the times from which the ratio was estimated. Pass one sample if the other mean is known exactly.
+ * Two samples are assumed to have the same relative scatter. Returns 1 if there are too few times.
  */
 export function ratioTest(ratio: number, ...samples: (readonly number[])[]): number {
   const degrees = samples.reduce((sum, { length }) => sum + length - 1, 0)

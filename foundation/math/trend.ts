@@ -1,4 +1,4 @@
-// The slope of a series of measurements, such that a few outliers do not change it.
+// Estimates the slope of a series of measurements, with a method that a few outliers do not disturb.
 
 import { quantile } from './statistics.ts'
 

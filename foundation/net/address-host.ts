@@ -4,6 +4,7 @@ import { required } from '../required.ts'
 
 /** Where a machine has one loopback address, all nodes of a testnet share it, and limits per host would refuse them. */
 const sharedHosts: ReadonlySet<string> = new Set(['127.0.0.1', '::1', 'localhost'])
+/** Tells whether many nodes may have this host, so that limits per host must not apply to it. */
 export const isShared = (host: string): boolean => sharedHosts.has(host)
 
 /**

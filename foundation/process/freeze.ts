@@ -1,5 +1,5 @@
-// Stops and continues all threads of a node. A traced thread stops only when its tracer passes the signal on, so the
-// tracer must run on.
+// Pauses and resumes all processes of a node, with SIGSTOP and SIGCONT. The tracer (native/), which injects disk and
+// clock faults with ptrace, is never stopped: a traced thread stops only when its tracer passes the signal on.
 import { readdirSync } from 'node:fs'
 import { pause } from '../async/pause.ts'
 import { processTree, readProcFile } from './process-usage.ts'

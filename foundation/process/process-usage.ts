@@ -72,6 +72,7 @@ const isThrottle = (pid: number): boolean => readProcFile(pid, 'comm') === `${TH
 export const countedProcesses = (roots: readonly number[]): number[] =>
   [...new Set(processTree(roots))].filter(pid => !isThrottle(pid))
 
+/** Reads a field such as `VmRSS: 120 kB` from a file of the process in /proc, and returns it in bytes. */
 function readBytes(pid: number, path: string, field: string): number | undefined {
   const kiB = new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(readProcFile(pid, path))?.[1]
   return kiB === undefined ? undefined : 1_024 * Number(kiB)

@@ -56,7 +56,7 @@ export class RunningCommand {
     this.#options = options
     this.stdout = new OutputTail(options.maxChars?.stdout)
     this.stderr = new OutputTail(options.maxChars?.stderr)
-    this.#read(child.stdout, text => this.#print(text))
+    this.#read(child.stdout, text => this.#addToStdout(text))
     this.#read(child.stderr, text => this.stderr.add(text))
     // A command need not read its input.
     child.stdin?.on('error', () => {})
@@ -85,7 +85,7 @@ export class RunningCommand {
     await this.within(DRAIN_MS, this.ended)
     this.#closePipes()
     if (exit?.error) throw exit.error
-    for (const rest of this.#unfinishedLines.values()) this.#print(rest)
+    for (const rest of this.#unfinishedLines.values()) this.#addToStdout(rest)
     return { exit, stdout: this.stdout.text, stderr: this.stderr.text }
   }
 
@@ -144,20 +144,22 @@ export class RunningCommand {
     stream?.setEncoding('utf8').on('data', this.#options.mergesOutput ? text => this.#merge(stream, text) : take)
   }
 
+  /** Adds the complete lines of a stream to the standard output, and keeps an unfinished line for the next chunk. */
   #merge(stream: Readable, text: string): void {
     const all = (this.#unfinishedLines.get(stream) ?? '') + text
     const end = all.length > MAX_LINE_CHARS ? all.length : all.lastIndexOf('\n') + 1
     this.#unfinishedLines.set(stream, all.slice(end))
-    this.#print(all.slice(0, end))
+    this.#addToStdout(all.slice(0, end))
   }
 
-  #print(text: string): void {
+  #addToStdout(text: string): void {
     if (text === '') return
     this.stdout.add(text)
     this.#options.onOutput?.(text)
   }
 }
 
+/** Resolves with how the command ended when the child emits `event`, or with the error if it could not start. */
 const outcomeAt = (child: CommandChild, event: 'exit' | 'close'): Promise<CommandOutcome> =>
   new Promise(resolve => {
     child.once('error', error => resolve({ code: null, signal: null, error }))

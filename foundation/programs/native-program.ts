@@ -1,4 +1,5 @@
-// Finds the native tracer (native/README.md), which is shipped as a binary.
+// Finds the tracer, the native program that injects disk and clock faults (native/README.md). It is shipped as a
+// binary.
 import { spawnSync } from 'node:child_process'
 import { join, resolve } from 'node:path'
 import { platformFolder, platformPackage } from '../package-folder.ts'

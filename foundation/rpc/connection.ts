@@ -127,6 +127,7 @@ export function connectRpc<Calls extends object = object>(
   return { call: rpc as unknown as RemoteCalls<Calls>, notify, closed, close }
 }
 
+/** Prepares a message for JSON, which would lose the name and message of an error, and undefined arguments. */
 function encode(message: RpcMessage): RpcMessage {
   const { a: args, e: error } = message
   if (error instanceof Error) return { ...message, e: { ...error, name: error.name, message: error.message } }
@@ -134,6 +135,7 @@ function encode(message: RpcMessage): RpcMessage {
   return { ...message, unset: args.flatMap((arg, index) => (arg === undefined ? index : [])) }
 }
 
+/** Rebuilds an error from the fields that `encode` sent, with its class if `classes` has its name. */
 function decodeError(fields: unknown, classes: NonNullable<RpcOptions['errors']>): Error {
   const error: Error = Object.assign(new Error(), fields)
   const known = Object.entries(classes).find(([name]) => name === error.name)

@@ -6,6 +6,7 @@ import { assignmentPatterns, replaceUrlSecrets } from './secret-fields.ts'
 export const REDACTED = '(redacted)'
 /** A secret of at least this many characters counts as a key. No text contains such a string by chance. */
 const KEY_CHARS = 16
+/** Matches a run of characters that is long enough to contain a key. */
 const KEY_RUN = new RegExp(`[\\w+/=-]{${KEY_CHARS},}`, 'g')
 /** A longer secret is not searched for. It is a whole file, which no single line of a log can contain. */
 const MAX_SEARCHED_CHARS = 4_096
@@ -20,6 +21,7 @@ export class Redactor {
   readonly #known = new Set([REDACTED, ''])
   /** The secrets that look like keys, by their beginning. A large testnet has thousands. */
   readonly #keys = new Map<string, string[]>()
+  /** The spellings of secrets that are neither keys nor common words. `#phrasePattern` matches them all. */
   readonly #phrases = new Set<string>()
   #phrasePattern: RegExp | undefined
   /** The common words, which are replaced only behind the name of a secret. */
@@ -54,6 +56,7 @@ export class Redactor {
     return this.#words.filter(word => rest.includes(word)).reduce(withoutAssigned, rest)
   }
 
+  /** Redacts every known key within one match of `KEY_RUN`. */
   #withoutKeys(run: string): string {
     let rest = run
     for (let at = 0; at + KEY_CHARS <= rest.length; at++) {
@@ -64,6 +67,7 @@ export class Redactor {
   }
 }
 
+/** Redacts `word` only where it is the value of a secret's name, as in `password=test`. */
 const withoutAssigned = (text: string, word: string): string =>
   assignmentPatterns.reduce(
     (rest, pattern) => rest.replace(pattern, (_, name, sign, value) => name + sign + value.replace(word, REDACTED)),

@@ -1,4 +1,6 @@
 // Finds the secrets that are written in a document: by the name of a field, variable or option, and in URLs. Pure.
+// A name is *certain* if its value is always a secret, such as `password`. It is *suspect* if that depends on the
+// value, as with `token`.
 
 import { tryParseJson } from '../json/json.ts'
 import { replaceKeysOfUrl, replaceUrlKeys } from './url-keys.ts'
@@ -70,7 +72,7 @@ export function secretsIn(value: unknown): string[] {
 
 /** Replaces the password and the key of an API in each URL of a text. */
 export function replaceUrlSecrets(text: string, replace: Replace): string {
-  const rest = text.replace(URL_PASSWORD, (_, user, password) => user + inNamed('password', password, replace))
+  const rest = text.replace(URL_PASSWORD, (_, user, password) => user + replaceByName('password', password, replace))
   return replaceUrlKeys(rest, replace)
 }
 
@@ -83,11 +85,15 @@ const isSecretField = (name: string): boolean =>
 
 /** Returns a copy of the value with its secrets replaced. `parent` is the name of the field that holds the value. */
 function walk(value: unknown, parent: string, replace: Replace): unknown {
-  if (typeof value === 'string') return inText(value, replace)
+  if (typeof value === 'string') return replaceInText(value, replace)
   if (Array.isArray(value))
     return value.map((item, at) =>
       typeof item === 'string'
-        ? inArgument(isSecretField(parent) ? inNamed(parent, item, replace) : item, String(value[at - 1]), replace)
+        ? inArgument(
+            isSecretField(parent) ? replaceByName(parent, item, replace) : item,
+            String(value[at - 1]),
+            replace,
+          )
         : walk(item, parent, replace),
     )
   if (typeof value !== 'object' || value === null) return value
@@ -98,7 +104,7 @@ function walk(value: unknown, parent: string, replace: Replace): unknown {
     if (field === 'drafts') return inner
     // These are the keys of a node, those of CometBFT, and the accounts from which a load node spends.
     if (field === 'keys' || field === 'priv_key' || (field === 'accounts' && parent === 'load'))
-      return everyText(inner, replace)
+      return replaceAsKeys(inner, replace)
     if (typeof inner !== 'string' && typeof inner !== 'number') return walk(inner, field, replace)
     // A container lists its variables with `name` and `value`.
     const label = field === 'value' && typeof name === 'string' ? name : field
@@ -106,16 +112,16 @@ function walk(value: unknown, parent: string, replace: Replace): unknown {
     const text = String(inner)
     // The path of a request continues its URL.
     if ((field === 'get' || field === 'post') && 'url' in value)
-      return replaceKeysOfUrl(inText(text, replace), replace, String(value.url))
-    const rest = isNamed ? inNamed(label, text, replace) : text
-    const replaced = parent === 'files' ? inFile(rest, replace) : inText(rest, replace)
+      return replaceKeysOfUrl(replaceInText(text, replace), replace, String(value.url))
+    const rest = isNamed ? replaceByName(label, text, replace) : text
+    const replaced = parent === 'files' ? inFile(rest, replace) : replaceInText(rest, replace)
     return replaced === text ? inner : replaced
   }
   return Object.fromEntries(Object.entries(value).map(([field, inner]) => [field, inField(field, inner)]))
 }
 
 /** Replaces the value of a field, variable or option if its name marks it as a secret. */
-function inNamed(name: string, value: string, replace: Replace): string {
+function replaceByName(name: string, value: string, replace: Replace): string {
   if (references.some(form => form.test(value))) return value
   if (CERTAIN_NAME.test(name) || (PASSWORD_WORD.test(name) && !PUBLIC_NAME.test(name))) return replace(value)
   // This is the key of an entry, as in a transaction for a key-value store.
@@ -130,42 +136,50 @@ function inNamed(name: string, value: string, replace: Replace): string {
  */
 function inArgument(word: string, before: string, replace: Replace): string {
   const [, option, value = ''] = /^(-[\w.-]+)=(.*)$/s.exec(word) ?? []
-  if (option) return inText(`${option}=${inNamed(option, value, replace)}`, replace)
-  if (before === '-u' || before === '--user') return inText(`-u ${word}`, replace).slice('-u '.length)
-  return inText(/^-[\w.-]+$/.test(before) && !word.startsWith('-') ? inNamed(before, word, replace) : word, replace)
+  if (option) return replaceInText(`${option}=${replaceByName(option, value, replace)}`, replace)
+  if (before === '-u' || before === '--user') return replaceInText(`-u ${word}`, replace).slice('-u '.length)
+  return replaceInText(
+    /^-[\w.-]+$/.test(before) && !word.startsWith('-') ? replaceByName(before, word, replace) : word,
+    replace,
+  )
 }
 
-function inText(text: string, replace: Replace): string {
+/** Replaces the secrets in free text: in URLs, in assignments such as `token=...`, and after curl's `-u`. */
+function replaceInText(text: string, replace: Replace): string {
   const inAssignment = (_: string, name: string, sign: string, written: string): string => {
     const [, quote = '', value = written] = /^(["'])(.*)\1$/s.exec(written) ?? []
-    return name + sign + quote + inNamed(name, value, replace) + quote
+    return name + sign + quote + replaceByName(name, value, replace) + quote
   }
   return assignmentPatterns
     .reduce((rest, pattern) => rest.replace(pattern, inAssignment), replaceUrlSecrets(text, replace))
-    .replace(USER_PASSWORD, (_, user, password) => user + inNamed('password', password, replace))
+    .replace(USER_PASSWORD, (_, user, password) => user + replaceByName('password', password, replace))
 }
 
-/** A client's file is text, and may be a JSON document with secret fields. */
+/** Replaces the secrets in the text of a client's file, which may be a JSON document with secret fields. */
 function inFile(text: string, replace: Replace): string {
   const document = tryParseJson(text)
-  if (typeof document !== 'object') return inText(text, replace)
+  if (typeof document !== 'object') return replaceInText(text, replace)
   return secretsIn(document).length === 0 ? text : JSON.stringify(walk(document, '', replace))
 }
 
-function everyText(value: unknown, replace: Replace): unknown {
-  if (typeof value === 'string') return inNamed('key', value, replace)
-  if (Array.isArray(value)) return value.map(item => everyText(item, replace))
+/** Returns a copy of the value in which every string, at any depth, is treated as if its field were named `key`. */
+function replaceAsKeys(value: unknown, replace: Replace): unknown {
+  if (typeof value === 'string') return replaceByName('key', value, replace)
+  if (Array.isArray(value)) return value.map(item => replaceAsKeys(item, replace))
   if (typeof value !== 'object' || value === null) return value
-  return Object.fromEntries(Object.entries(value).map(([field, inner]) => [field, everyText(inner, replace)]))
+  return Object.fromEntries(Object.entries(value).map(([field, inner]) => [field, replaceAsKeys(inner, replace)]))
 }
 
-/** Reports each value of a Secret as it is stored, decoded, and every text of a JSON document in it. */
+/**
+ * Replaces each value of a Kubernetes Secret. It also calls `replace` with the decoded value and with the secrets
+ * inside that, so that `secretsIn` finds those too.
+ */
 function inSecret(data: unknown, field: string, replace: Replace): unknown {
   return Object.fromEntries(
     Object.entries((data ?? {}) as Record<string, string>).map(([name, stored]) => {
       const read = field === 'data' ? Buffer.from(stored, 'base64').toString('utf8') : stored
-      everyText(tryParseJson(read), replace)
-      inText(read, replace)
+      replaceAsKeys(tryParseJson(read), replace)
+      replaceInText(read, replace)
       replace(read)
       return [name, replace(stored)]
     }),

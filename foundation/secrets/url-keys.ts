@@ -1,6 +1,7 @@
-// Finds the key of an API in a URL by its form. Providers of nodes put it into the path, the query, the user or the
-// host. Pure.
+// Finds API keys in URLs by their form, so that they can be redacted. Providers of hosted RPC nodes put the key into
+// the path, the query, the user name or the host name. Pure.
 
+/** Returns the text that replaces a key. */
 type Replace = (key: string) => string
 
 /** These match a URL, also with the escapes of JSON, and a versioned path after a bare host or after a variable. */
@@ -39,12 +40,14 @@ const WORD = /^(([a-z]{0,21}|[A-Z]{1,12}|[a-z]*([A-Z][a-z]{2,}|By|Of|At|Id|Tx)+V
 /** Words with a digit are a name only up to this length, because people also make keys in that way. */
 const MAX_NAME_CHARS = 23
 
+/** Tells whether a part of a URL consists only of ordinary words, as `latest-block_v2` does. */
 const isWords = (part: string): boolean =>
   part
     .replace(ESCAPE, '+')
     .split(/[-_+./]/)
     .every(word => WORD.test(word))
 
+/** Tells whether a part of a URL looks random: it is long, and is neither a hash, an address, a number nor words. */
 function isKey(part: string): boolean {
   if (part.length < MIN_KEY_CHARS || CHAIN_VALUE.test(part) || /^\d+$/.test(part)) return false
   const words = part.replace(ESCAPE, '+')
@@ -60,7 +63,7 @@ function hasKey(part: string, before: string): boolean {
 
 const isKeyLabel = (label: string): boolean => USUAL_KEY.test(label) || (LONG_LABEL.test(label) && isKey(label))
 
-/** At a node, `key` may also name an entry of its store. */
+/** Tells whether the value of `?key=` looks like the name of an entry in a node's store, and not like an API key. */
 const isEntryName = (value: string): boolean => isWords(value) || CHAIN_VALUE.test(value) || /^\d+$/.test(value)
 
 /** Replaces the keys in one URL, or in a path and query that continue the URL `base`. */

@@ -1,5 +1,5 @@
-// Reads the severity and the kind of a log line of any program: JSON, logfmt, a header with a level, or a plain
-// print. Pure.
+// Reads the severity and the kind of a log line of any program: JSON, logfmt, a header with a level, or a plain print.
+// Lines have the same *kind* if they differ only in values such as numbers and hashes. Pure.
 
 import { tryParseJson } from '../json/json.ts'
 
@@ -27,6 +27,7 @@ const MAX_HEADER_CHARS = 80
  * the message.
  */
 const MAX_HEADER_WORDS = 2
+/** The most lines that `cachingLogReader` caches. */
 const MAX_SHAPES = 20_000
 
 const fieldNames = {
@@ -75,7 +76,7 @@ export function readLogMessage(text: string): LogMessage {
   // After a sentence, a field `msg` is something that the sentence is about, such as a message of the protocol.
   const message = wordsOf(header).length > MAX_HEADER_WORDS ? header : `${header} ${textOf(field('message'))}`
   const declared = severityOf(field('level')) ?? severityOf(levelIn(header))
-  const level = declared ?? suggestedBy(message)
+  const level = declared ?? guessSeverity(message)
   // Where the fields are all there is, they are the message.
   const words = wordsOf(message).join(' ') || wordsOf(text).join(' ')
   return {
@@ -98,12 +99,14 @@ function partsOf(text: string): { header: string; fields: (name: string) => unkn
   return { header, fields: name => fields.get(name) }
 }
 
+/** Returns the text of a field, which is a string or an error object with a `message`. */
 function textOf(value: unknown): string {
   if (typeof value === 'string') return value
   const message = (value as { message?: unknown } | undefined)?.message
   return typeof message === 'string' ? message : ''
 }
 
+/** Returns the level that a header declares, as it is written there, or an empty string. */
 function levelIn(header: string): string {
   const start = header.slice(0, MAX_HEADER_CHARS)
   for (const pattern of levelPatterns) {
@@ -123,13 +126,16 @@ function severityOf(level: unknown): Severity | undefined {
   return /^"?[nidt]/i.test(level) ? 'info' : undefined
 }
 
-function suggestedBy(message: string): Severity {
+function guessSeverity(message: string): Severity {
   if (FATAL_WORDS.test(message)) return 'fatal'
   if (ERROR_WORDS.test(message)) return 'error'
   return WARNING_WORDS.test(message) ? 'warn' : 'info'
 }
 
-/** Leaves out what varies: tokens with a digit or a slash, hex, long ids, units, and the ending of a plural. */
+/**
+ * Returns the words of a text without those that vary: tokens with a digit or a slash, hex, long ids and units. A final
+ * `s` is cut off, so that plurals match.
+ */
 const wordsOf = (text: string): string[] =>
   text
     .slice(0, MAX_READ_CHARS)

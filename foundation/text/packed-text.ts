@@ -1,5 +1,5 @@
-// Compresses a text against one that sender and receiver both know. It is synchronous, so what a process has written is
-// in its socket when it ends.
+// Compresses ("packs") a text with deflate. `known` is a text that sender and receiver both have, and serves as the
+// dictionary. Compression is synchronous, so all that a process has written is in its socket when the process ends.
 
 import { hash } from 'node:crypto'
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
@@ -18,6 +18,7 @@ export const isPacked = (text: string): boolean => text.startsWith(MARK)
 /** Returns 96 bits of the text's SHA-256. */
 export const textDigest = (text: string): string => hash('sha256', text, 'base64url').slice(0, 16)
 
+/** Returns zlib's options with `known` as the dictionary. */
 const against = (known: string) => ({ chunkSize: 2_048, ...(known !== '' && { dictionary: Buffer.from(known) }) })
 
 /** Returns one line: a mark, and the deflated text in base64. */

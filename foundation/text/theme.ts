@@ -15,6 +15,7 @@ const codes: Readonly<Record<Style, string>> = {
 
 export const glyphs = { good: '●', bad: '✗', warn: '▲', idle: '○', paused: '‖' } as const
 
+/** Returns the text in a style, for a terminal. */
 export type Paint = (tone: Style, text: string) => string
 
 export const plain: Paint = (_tone, text) => text

@@ -1,5 +1,7 @@
 // The process of a node with `role: attacker`. It runs a normal node for each of its identities, behind an interceptor
 // that applies the attack. Only the first identity serves HTTP.
+// An *identity* is one network key, and so one peer in the eyes of the victims. The *roster* lists the nodes of the
+// testnet, which are the only peers that the attacker talks to.
 import { join } from 'node:path'
 import type { NodeConfig, Roster } from '../../api/configs/node-config.ts'
 import { HttpError } from '../../runtime/http/errors.ts'

@@ -1,4 +1,5 @@
 // The strategies that flood a victim with requests, transactions or connections, at the rate that the order sets.
+// The *order* is the runner's request for an attack. A *tick* is one call of a strategy, every `ATTACK_TICK_MS`.
 
 import type { Duplex } from 'node:stream'
 import { required } from '../../foundation/required.ts'
@@ -21,7 +22,7 @@ const SLOW_READ_MS = 1_000
 const MAX_HALF_OPEN = 128
 const DIAL_TIMEOUT_MS = 5_000
 
-/** Returns how many acts are due in this tick, so that they add up to the ordered rate. */
+/** Returns how many requests, transactions or dials are due in this tick, so that they add up to the ordered rate. */
 function dueIn(tick: number, { order }: StrategyContext): number {
   const dueBy = (end: number): number => Math.floor((end * order.requestsPerSecond) / TICKS_PER_SECOND)
   return dueBy(tick + 1) - dueBy(tick)

@@ -1,4 +1,5 @@
 // Sits between a normal node and its network stack, and applies the current attack's strategy to the traffic.
+// The hooks of a strategy are described in strategy.ts.
 
 import type { AttackOrder, AttackTally } from '../../api/control/attack.ts'
 import { seededRng } from '../../foundation/math/random.ts'
@@ -24,6 +25,7 @@ export class Interceptor {
   readonly #options: AnyStackOptions
   readonly #isListed: (peer: PeerId) => boolean
   #stackView: StackView | undefined
+  /** The encoded status that the node sent last. */
   #status: Uint8Array | undefined
   #attack: RunningAttack | undefined
 
@@ -88,6 +90,7 @@ export class Interceptor {
     return this.#attack?.strategy ?? {}
   }
 
+  /** Tells whether the peer is a victim of a siege, in which only siege.ts opens and closes its connections. */
   #isBesieged(peer: PeerId): boolean {
     return this.#attack?.strategy.besieges === true && this.#attack.isVictim(peer)
   }
@@ -96,6 +99,9 @@ export class Interceptor {
     return this.#strategy.relays?.(topic, bytes) ?? true
   }
 
+  /**
+   * Publishes one of the node's own messages, unless the strategy withholds or drops it. Returns how many peers got it.
+   */
   async #publish(topic: Topic, bytes: Uint8Array): Promise<number> {
     if (this.#attack?.withhold(topic, bytes) || !this.#relays(topic, bytes)) return 0
     const takers = await this.#inner.publish(topic, bytes)
@@ -114,6 +120,7 @@ export class Interceptor {
     })
   }
 
+  /** Wraps the node's event handlers, so that the strategy filters what the node receives and forwards. */
   #intercept(events: StackEvents): StackEvents {
     return overriding(events, {
       onGossip: async (topic, bytes, from) => {
@@ -144,6 +151,7 @@ export class Interceptor {
     for await (const frame of events.onRequest(method, bytes, from)) yield this.#outgoing(from, method, frame)
   }
 
+  /** Returns the frame to send to the peer, which the attack may have falsified, and remembers a true status. */
   #outgoing(peer: PeerId, method: Method, frame: Uint8Array): Uint8Array {
     if (method === 'status') this.#status = frame
     return this.#attack?.falsify(peer, method, frame) ?? frame

@@ -1,4 +1,6 @@
 // One attack by one identity. It stays connected to the victims, sends the strategy's requests, and counts its acts.
+// An *act* is one hostile action that reached a victim, such as a false answer. The runner takes the count as evidence
+// that the attack had an effect.
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AttackTally } from '../../api/control/attack.ts'
@@ -47,8 +49,8 @@ export class RunningAttack {
   }
 
   /**
-   * Returns the frame to send instead. This counts as an act, because a victim may drop a liar before its first
-   * request.
+   * Returns the frame to send to the peer, which the strategy may have falsified for a victim. A false frame counts as
+   * an act, because a victim may disconnect the liar before the liar sends its first request.
    */
   falsify(peer: PeerId, method: Method, frame: Uint8Array): Uint8Array {
     const victim = this.#victims.get(peer)
@@ -61,6 +63,7 @@ export class RunningAttack {
     return this.#victims.has(peer)
   }
 
+  /** Tells whether to claim that a block which this peer offers is new to us. Such a claim counts as an act. */
   feignsNew(peer: PeerId): boolean {
     const victim = this.strategy.feignsNew && this.#victims.get(peer)
     if (victim) this.#acted([victim])
@@ -74,6 +77,7 @@ export class RunningAttack {
     return true
   }
 
+  /** Stops the attack, publishes the withheld messages, and returns the counts. */
   end(): AttackTally {
     clearInterval(this.#timer)
     this.#ended.abort()
@@ -86,6 +90,7 @@ export class RunningAttack {
     return this.#stack.peers().flatMap(({ id }) => this.#victims.get(id) ?? [])
   }
 
+  /** Counts one act if `against` has any victim, and the bytes that were sent. */
   #acted(against: readonly RosterPeer[], sentBytes = 0): void {
     this.#counts.sentBytes += sentBytes
     if (against.length > 0) this.#counts.acts++
@@ -109,7 +114,7 @@ export class RunningAttack {
     this.#dialling.delete(id)
   }
 
-  /** A request counts as an act when an answer or a refusal proves that it arrived. */
+  /** Sends a request and reads its answer. It counts as an act when an answer or a refusal proves that it arrived. */
   async #send(victim: RosterPeer, { method, bytes, pauseMs }: HostileRequest): Promise<void> {
     if (this.#openRequests >= MAX_OPEN_REQUESTS) return
     this.#openRequests++

@@ -1,5 +1,6 @@
-// The connections of an eclipse, after Heilman et al. 2015. A few identities are baits: they become recent entries of a
-// victim's address book, and wait to be dialled when it restarts. The others take every inbound slot that is free.
+// Opens the connections of an eclipse attack, after Heilman et al. 2015. The attacker has many identities (peer ids),
+// and each is a *besieger*. A few of them are *baits*: they become recent entries of a victim's address book, and wait
+// to be dialled when the victim restarts. The others take every inbound slot that is free.
 
 import { sample } from '../../foundation/math/random.ts'
 import { required } from '../../foundation/required.ts'
@@ -41,6 +42,7 @@ const msSince = (at = Number.NEGATIVE_INFINITY): number => performance.now() - a
 
 export class Siege {
   readonly #victims: readonly RosterPeer[]
+  /** When each victim last refused a TCP connection, which means that it was down. */
   readonly #downAt = new Map<PeerId, number>()
   readonly #timer: NodeJS.Timeout
 
@@ -69,6 +71,10 @@ export class Siege {
       for (const victim of this.#victims) void this.#reconnect(besieger, victim)
   }
 
+  /**
+   * Returns the victims that this identity dials in this round: at most one that runs, and, unless the identity is a
+   * bait, all that are restarting.
+   */
   #due({ stack, isBait, dialling, dialledAt }: Besieger, round: number): RosterPeer[] {
     const busy = new Set([...stack.peers().map(({ id }) => id), ...dialling])
     const open = this.#victims.filter(({ peerId }) => !busy.has(peerId))

@@ -1,4 +1,4 @@
-// The attacks. docs/guides/byzantine.md says what each one tests.
+// The strategies of the attacker, with the hooks of strategy.ts. docs/guides/byzantine.md says what each one tests.
 import { sha256 } from '@noble/hashes/sha2.js'
 import type { StrategyName, Tactic } from '../../api/control/attack.ts'
 import { seededRng } from '../../foundation/math/random.ts'
@@ -14,6 +14,7 @@ const DEGRADED_SHARE = 0.8
 /** How far a liar claims to be ahead. */
 const CLAIMED_BLOCKS = 100
 
+/** Returns a `relays` hook that drops every message, and counts each as an act against the connected victims. */
 const relayNothing =
   ({ acted, connected }: StrategyContext) =>
   (): boolean => {
@@ -21,6 +22,7 @@ const relayNothing =
     return false
   }
 
+/** Occupies the victims' connections, and gives them no new blocks. */
 const eclipse = (context: StrategyContext): Strategy => ({
   freezesChain: true,
   besieges: true,
@@ -45,6 +47,7 @@ function degrade(context: StrategyContext): Strategy {
  */
 const alwaysNew = (): Strategy => ({ feignsNew: true, relays: topic => topic !== 'block' })
 
+/** Relays everything except the blocks that the victims have produced. */
 const censor = ({ victims, acted, connected }: StrategyContext): Strategy => ({
   relays: (topic, bytes) => {
     if (topic !== 'block') return true
@@ -66,6 +69,7 @@ const withhold = ({ acted, connected }: StrategyContext): Strategy => ({
   },
 })
 
+/** Claims a head far ahead of the real one, and flips a bit in every answer except the list of peers. */
 function lie({ rng, status, stackView }: StrategyContext): Strategy {
   const falsify = (method: Method, frame: Uint8Array): Uint8Array => {
     if (method === 'peers') return frame
@@ -96,6 +100,7 @@ export const strategyByName: Readonly<Record<StrategyName, (context: StrategyCon
   lie,
 }
 
+/** A tactic is a variant of a strategy. If an order names one, it is used in place of the strategy. */
 export const strategyByTactic: Readonly<Record<Tactic, (context: StrategyContext) => Strategy>> = {
   'free-transactions': freeTransactions,
   'half-open': halfOpen,

@@ -6,6 +6,7 @@ import type { Rng } from '../../foundation/math/random.ts'
 import type { Method, Stack, StackView, Topic } from '../port/stack.ts'
 import type { AnyStackOptions } from '../stacks/create.ts'
 
+/** A node of the testnet, as the attacker's configuration lists it. */
 export type RosterPeer = NonNullable<NodeConfig['attacker']>['roster'][number]
 
 /** The interval at which `Strategy.requests` and `Strategy.onTick` are called. */
@@ -24,7 +25,10 @@ export interface StrategyContext {
   readonly status: () => Uint8Array | undefined
   /** The victims that this identity is connected to. */
   readonly connected: () => readonly RosterPeer[]
-  /** Counts one act against these victims, if there are any, and the payload that it sent. */
+  /**
+   * Counts one hostile action against these victims, if there are any, and the bytes that it sent. The runner takes the
+   * count as evidence that the attack had an effect.
+   */
   readonly acted: (against: readonly RosterPeer[], sentBytes?: number) => void
 }
 
@@ -38,7 +42,10 @@ export interface HostileRequest {
 export interface Strategy {
   /** The node receives no blocks, so all its answers show an old chain. It reveals no honest peers either. */
   readonly freezesChain?: true
-  /** siege.ts dials the victims. The node drops none of them, and its peer exchange names only its accomplices. */
+  /**
+   * Only siege.ts dials the victims. The node disconnects none of them, and its peer exchange names only the other
+   * identities of the attacker.
+   */
   readonly besieges?: true
   /** Returns whether to forward a gossiped message. */
   relays?(topic: Topic, bytes: Uint8Array): boolean
@@ -46,7 +53,7 @@ export interface Strategy {
   withholds?(topic: Topic): boolean
   /** Returns a second message to publish after one of the node's own, or undefined. */
   twinOf?(topic: Topic, bytes: Uint8Array): Uint8Array | undefined
-  /** Victims that offer a block hear that it is new. */
+  /** When a victim offers a block, the node answers that the block is new to it, even if it has the block. */
   readonly feignsNew?: true
   /** Called in each tick, counted from 0. `ended` aborts with the attack. */
   onTick?(tick: number, ended: AbortSignal): void

@@ -1,6 +1,6 @@
-// The browsers that follow this node. They get the handshake, notifications and answers of every light peer. This class
-// can only read the chain and does not know the stack, so a browser can neither bridge a partition nor count as a peer
-// in a verdict (ADR 34).
+// Serves the browsers that follow this node. They get the same handshake, notifications and answers as a light peer.
+// This class can only read the chain and does not know the network stack, so a browser can neither bridge a partition
+// nor count as a peer in a verdict (ADR 34).
 
 import type { NodeConfig } from '../../api/configs/node-config.ts'
 import { type BrowserTransport, browserTransports } from '../../api/testnet/browser-transports.ts'
@@ -89,6 +89,7 @@ export class BrowserPeers {
     return await (await import('./libp2p-listener.ts')).listenWithLibp2p(end, transport)
   }
 
+  /** Registers a browser's connection until it closes. A second connection of the same peer is closed. */
   async #keep(connection: BrowserConnection): Promise<void> {
     const { id } = connection
     if (this.#connections.has(id)) return connection.close()

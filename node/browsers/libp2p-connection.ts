@@ -10,7 +10,8 @@ import { methodLimits } from '../stacks/limits.ts'
 import type { BrowserConnection, ConnectionEnd } from './connection.ts'
 
 /**
- * node-datachannel 0.33 keeps finished requests in memory until their connection ends. The browser then dials again.
+ * A WebRTC connection is closed after this time, and the browser dials again. This frees memory, because
+ * node-datachannel 0.33 keeps finished requests until their connection ends.
  */
 export const WEBRTC_LIFETIME_MS = 300_000
 /** A busy tab is slow in each of the round trips of a dial. */

@@ -29,6 +29,7 @@ const transports = {
   },
 }
 
+/** Listens on a free loopback port, and passes each browser's connection to `end.onConnection`. */
 export async function listenWithLibp2p(end: ListeningEnd, transport: BrowserTransport): Promise<BrowserListener> {
   const { port, load } = transports[transport]
   const host = await startRequestHost(end, {

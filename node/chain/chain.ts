@@ -66,19 +66,20 @@ export class Chain {
   readonly genesisHash: Hash
   /** The genesis hash as bytes. It is the `genesis` argument of the signing roots and transaction ids. */
   readonly domain: Uint8Array
-  readonly #block: GenesisBlock
+  readonly #genesisBlock: GenesisBlock
   readonly #bounds: ChainBounds
   #tree!: BlockTree
   #states!: StateCache
   #finality!: Finality
   #headers!: HeaderChecks
+  /** The fork choice, which tells whether its first block is a better head than its second. */
   readonly #better: ForkChoice
   /** This is undefined unless the consensus is a DAG. */
   #dag: Dag | undefined
   /** The justified checkpoint and its descendants. Only these blocks can become the head. */
   #eligible!: Set<Hash>
   #head!: BlockRecord
-  /** The state `account` last read. */
+  /** The last state of a head that `account` found in memory. */
   #accounts!: State
   /** The block that `build` made last, so that `insert` does not execute it again. */
   #built: { readonly header: Header; readonly execution: Execution } | undefined
@@ -90,13 +91,13 @@ export class Chain {
    */
   constructor(genesis: Genesis, bounds: Partial<ChainBounds> = {}, snapshot?: Uint8Array) {
     this.genesis = genesis
-    this.#block = genesisBlock(genesis)
+    this.#genesisBlock = genesisBlock(genesis)
     this.#bounds = { ...defaultChainBounds, ...bounds }
-    this.genesisHash = this.#block.record.hash
-    this.domain = this.#block.root
+    this.genesisHash = this.#genesisBlock.record.hash
+    this.domain = this.#genesisBlock.root
     const { records, state } = snapshot
       ? decodeSnapshot(snapshot, this.domain)
-      : { records: [this.#block.record], state: this.#block.state }
+      : { records: [this.#genesisBlock.record], state: this.#genesisBlock.state }
     this.#better = forkChoiceOf(genesis)
     this.startAt(records, state)
   }
@@ -115,11 +116,11 @@ export class Chain {
     this.#states = new StateCache(this.#tree, this.#bounds)
     if (state) this.#states.set(record.hash, state)
     this.#accounts = state ?? emptyState
-    this.#finality = new Finality(genesis, this.#block, this.#tree, checkpointOf(record))
+    this.#finality = new Finality(genesis, this.#genesisBlock, this.#tree, checkpointOf(record))
     const { consensus, checkpointInterval, blockIntervalMs } = genesis
     if (consensus === 'dag')
       this.#dag = new Dag(this.#tree, this.#better, checkpointInterval, this.#bounds.maxBodyBytes)
-    this.#headers = new HeaderChecks(this.#tree, this.#finality, this.#block, blockIntervalMs, this.#dag?.merges)
+    this.#headers = new HeaderChecks(this.#tree, this.#finality, this.#genesisBlock, blockIntervalMs, this.#dag?.merges)
     this.#eligible = new Set([record.hash])
     this.#head = record
   }
@@ -134,13 +135,13 @@ export class Chain {
     return this.#finality.finalized
   }
   get genesisWork(): bigint {
-    return this.#block.record.work
+    return this.#genesisBlock.record.work
   }
   get totalWeight(): number {
-    return this.#block.totalWeight
+    return this.#genesisBlock.totalWeight
   }
   weightOf(validator: Address): number | undefined {
-    return this.#block.weights.get(validator)
+    return this.#genesisBlock.weights.get(validator)
   }
   has(hash: Hash): boolean {
     return this.#tree.get(hash) !== undefined
@@ -148,6 +149,7 @@ export class Chain {
   get(hash: Hash): BlockRecord | undefined {
     return this.#tree.get(hash)
   }
+  /** Returns the block at this height on the main chain, which is the chain that ends in the head. */
   mainAt(height: number): BlockRecord | undefined {
     return this.#tree.mainAt(height)
   }
@@ -313,7 +315,7 @@ export class Chain {
    * Throws RangeError for a non-validator or a parent that is not in memory.
    */
   waitMs(validator: Address, ticket: Uint8Array, parent: Hash = this.#head.hash): Millis {
-    const weight = this.#block.weights.get(validator)
+    const weight = this.#genesisBlock.weights.get(validator)
     if (weight === undefined) throw new RangeError(`${validator} is not a validator`)
     return waitOf(ticket, childDifficulty(this.#parent(parent), this.genesis.blockIntervalMs), weight)
   }
@@ -399,7 +401,7 @@ export class Chain {
    * stored last. Targets and sources never go down from vote to vote, so it never casts a double or a surround vote.
    */
   voteDue(validator: Address, lastVote?: Vote): Vote | undefined {
-    if (!this.#block.weights.has(validator)) return undefined
+    if (!this.#genesisBlock.weights.has(validator)) return undefined
     const interval = this.genesis.checkpointInterval
     const height = Math.floor(this.#head.height / interval) * interval
     if (height <= (lastVote?.target.height ?? 0)) return undefined
@@ -420,6 +422,7 @@ export class Chain {
     return facts
   }
 
+  /** Executes a block on its parent's state, after the blocks of its merge set `set`, and checks the state root. */
   #execute(
     block: CheckedBlock,
     parent: Hash,
@@ -444,6 +447,7 @@ export class Chain {
     return executed
   }
 
+  /** Adds a valid block to the tree, and makes it the head if the fork choice prefers it. */
   #add(header: SignedHeader, { parent, merged }: Placement, absorbed: readonly SignedTransaction[]): Insertion {
     const record = recordOf(header, parent.work + BigInt(header.message.difficulty), merged)
     const equivocation = this.#blockEquivocation(record)
@@ -457,6 +461,7 @@ export class Chain {
     return { kind: 'inserted', record, absorbed, ...(head && { head }), ...(equivocation && { equivocation }) }
   }
 
+  /** Returns the evidence if the block's producer has already made another block on the same parent. */
   #blockEquivocation({ parent, producer, height, hash }: BlockRecord): Equivocation | undefined {
     const first = this.#tree.children(parent).find(sibling => this.#tree.getKnown(sibling).producer === producer)
     return first === undefined ? undefined : { kind: 'block', producer, height, first, second: hash }
@@ -468,6 +473,7 @@ export class Chain {
     return { reverted, applied, ancestor: checkpointOf(ancestor) }
   }
 
+  /** Chooses the head again after a vote has justified or finalized a checkpoint, and prunes after finalization. */
   #applyProgress(progress: ReturnType<Finality['add']>): VoteResult {
     if (!progress.justified && !progress.finalized) return { kind: 'counted', ...progress }
     this.#eligible = this.#tree.subtree(this.justified.hash)

@@ -4,6 +4,7 @@
 // proves its source justified, because an honest voter names only a source it saw justified and every quorum contains
 // one while less than a third is faulty. So the result depends on the set of votes, not on their order, and a late
 // joiner needs two certificates and not one per checkpoint since genesis.
+// A *certificate* is the signatures of a quorum on one link.
 import { required } from '../../foundation/required.ts'
 import { MAX_VOTES_PER_VALIDATOR } from './bounds.ts'
 import type { GenesisBlock } from './genesis.ts'
@@ -16,6 +17,10 @@ export interface FinalityRules {
   readonly quorum: { readonly numerator: number; readonly denominator: number }
 }
 
+/**
+ * A vote is `known` if it was counted before, `early` if its target block has not arrived yet, and `stale` if it is too
+ * old to matter.
+ */
 export type VoteCheck =
   | { readonly kind: 'ok'; readonly weight: number }
   | { readonly kind: 'known' }
@@ -23,6 +28,7 @@ export type VoteCheck =
   | { readonly kind: 'stale' }
   | { readonly kind: 'invalid'; readonly code: InvalidCode; readonly message: string }
 
+/** The checkpoints that a vote or a certificate has newly justified or finalized. */
 export interface Progress {
   readonly justified?: Checkpoint
   readonly finalized?: Checkpoint
@@ -107,6 +113,7 @@ export class Finality {
     return { kind: 'ok', weight: 0 }
   }
 
+  /** Checks a vote's link and its voter, but not its signature. `ok` carries the voter's weight. */
   check(vote: SignedVote): VoteCheck {
     const validator = toHex(vote.validator)
     const weight = this.#validators.weights.get(validator)
@@ -134,7 +141,7 @@ export class Finality {
     }
     link.signatures.set(validator, vote.signature)
     link.weight += weight
-    const progress = this.isQuorum(link.weight) ? this.#reached(link.vote, certificateOf(link)) : {}
+    const progress = this.isQuorum(link.weight) ? this.#applyQuorum(link.vote, certificateOf(link)) : {}
     return { ...progress, ...(equivocation && { equivocation }) }
   }
 
@@ -160,7 +167,7 @@ export class Finality {
 
   /** Takes a certificate whose signatures were verified and whose weight is a quorum. */
   addCertificate(certificate: Certificate): Progress {
-    return this.#reached(certificate.vote, certificate)
+    return this.#applyQuorum(certificate.vote, certificate)
   }
 
   /** Returns the proofs of the finalized checkpoint and of every justified one above it, lowest target first. */
@@ -187,6 +194,7 @@ export class Finality {
     return best
   }
 
+  /** Adds the vote to the validator's recent votes. Returns the evidence if it conflicts with one of them. */
   #remember(validator: Address, vote: SignedVote): Equivocation | undefined {
     const votes = this.#votes.get(validator) ?? []
     this.#votes.set(validator, votes)
@@ -197,11 +205,11 @@ export class Finality {
     }
     votes.push(vote)
     votes.sort((a, b) => a.message.target.height - b.message.target.height)
-    if (votes.length > MAX_VOTES_PER_VALIDATOR) this.#forget(validator, required(votes.shift(), 'the oldest vote'))
+    if (votes.length > MAX_VOTES_PER_VALIDATOR) this.#uncount(validator, required(votes.shift(), 'the oldest vote'))
     return equivocation
   }
 
-  #forget(validator: Address, { message }: SignedVote): void {
+  #uncount(validator: Address, { message }: SignedVote): void {
     const key = linkOf(message)
     const link = this.#links.get(key)
     if (!link?.signatures.delete(validator)) return
@@ -209,7 +217,10 @@ export class Finality {
     if (link.signatures.size === 0) this.#links.delete(key)
   }
 
-  #reached(vote: Vote, proof: Certificate): Progress {
+  /**
+   * Justifies both ends of a link that has a quorum, finalizes its source if the rule allows, and returns what moved.
+   */
+  #applyQuorum(vote: Vote, proof: Certificate): Progress {
     const { source, target } = vote
     const before = { highest: this.#highest, finalized: this.#finalized }
     for (const checkpoint of [source, target]) {

@@ -23,7 +23,10 @@ export type HeadersVerdict =
   | { readonly kind: 'early'; readonly index: number; readonly at: Millis }
   | (Invalid & { readonly index: number })
 
-/** Where a new block goes: its selected parent, and what it merges in the order of execution. */
+/**
+ * Where a new block goes: its selected (first) parent, and what it merges in the order of execution. `free` means that
+ * the header passed the checks and is not in the tree yet.
+ */
 export type Placement = {
   readonly kind: 'free'
   readonly hash: Hash

@@ -1,7 +1,10 @@
 // Converts between bytes and lowercase hex, which is used for map keys and JSON.
 import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js'
 
-/** V8 moves a small array out of its heap when native code reads it, which costs ten times as much as this copy. */
+/**
+ * `toHex` copies a hash into this buffer first. V8 moves a small array out of its heap when native code reads it, which
+ * costs ten times as much as the copy.
+ */
 const word = new Uint8Array(32)
 
 export function toHex(bytes: Uint8Array): string {

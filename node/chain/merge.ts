@@ -77,6 +77,7 @@ export class MergeRules {
     return required(this.#tree.ancestorAt(selected, height), 'the checkpoint at height', height)
   }
 
+  /** Returns why a block on `selected` may not have `record` as a further parent, or undefined if it may. */
   #faultOf(record: BlockRecord, selected: BlockRecord, floor: BlockRecord): string | undefined {
     // So every parent is lower than its child, and the order of heights is a topological one.
     if (record.height > selected.height) return `has height ${record.height}, the selected one ${selected.height}`
@@ -85,6 +86,7 @@ export class MergeRules {
     return undefined
   }
 
+  /** Computes the merge set of a block with these parents. Refuses a set that is too large, and a redundant parent. */
   #setOf(selected: BlockRecord, others: readonly Hash[], floor: BlockRecord): MergeVerdict {
     const past = this.#pastOf(selected, floor)
     const set = new Map<Hash, BlockRecord>()

@@ -181,6 +181,9 @@ export class Pool {
     return { id, sender: toHex(sender), signed, fee, nonce, bytes: transactionBytes(signed) }
   }
 
+  /**
+   * Inserts the entry, in place of a cheaper one with the same sender and nonce, and evicts others if the pool is full.
+   */
   #place(entry: Entry, isKept: boolean): AddResult {
     const { id, sender, nonce } = entry
     const rival = this.#queues.get(sender)?.entries.get(nonce)
@@ -229,6 +232,7 @@ export class Pool {
     }
   }
 
+  /** Adds a change of a queue's entries and bytes to the totals. */
   #count(queue: Queue, count: number, bytes: number): void {
     this.#bytes += bytes
     queue.bytes += bytes
@@ -347,6 +351,10 @@ export class Pool {
     return { returned: ids.filter(id => this.has(id)), dropped: ids.filter(id => !this.has(id)) }
   }
 
+  /**
+   * Removes the sender's transactions whose nonces are used. The queue stops being kept if its next transaction cannot
+   * be included and pay a fee, unless `awaitsReturns` says that a reorg is about to put transactions back.
+   */
   #dropStale(sender: Address, accountAt: AccountReader, awaitsReturns = false): void {
     const queue = this.#queues.get(sender)
     if (!queue) return

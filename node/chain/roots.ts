@@ -63,11 +63,12 @@ interface TransactionDigest {
   leaf: { readonly signature: Uint8Array; readonly root: Uint8Array } | undefined
 }
 /**
- * A hidden property, which a changed copy does not inherit. A WeakMap of all transactions made an import a
- * tenth slower.
+ * The key under which a transaction caches its hashes. The property is not enumerable, so a changed copy does not
+ * inherit it. A WeakMap of all transactions made the import of a block a tenth slower.
  */
 const DIGEST = Symbol('digest')
 
+/** Returns the hashes of a transaction, which are computed once and cached on the object. */
 function digestOf(
   message: Transaction & { readonly [DIGEST]?: TransactionDigest },
   genesis: Uint8Array,

@@ -207,6 +207,7 @@ export const encodeBlock = (block: Block): Uint8Array =>
 const decodedBlocks = new Map<Uint8Array, Block>()
 const MAX_DECODED_BLOCKS = 4
 
+/** Caches a decoded block by its bytes, and the bytes of its body. */
 function remember(bytes: Uint8Array, block: Block): void {
   bodyBytes.set(block.transactions, bytes.subarray(bodyOffset(bytes)))
   dropOldest(decodedBlocks.set(bytes, block), MAX_DECODED_BLOCKS)

@@ -1,5 +1,6 @@
-// The wallet through which the workload uses the built-in chain. It sends transfers between funded accounts. In the
-// wallet's terms, an account's cursor is its nonce, and a key that can be read is a balance.
+// The wallet through which the workload of an experiment sends transfers between funded accounts of the built-in chain,
+// and reads them back. The `Wallet` interface is the same for all chains: what it calls a *cursor* is here an account's
+// nonce, and what it calls a *key* names an account's balance.
 
 import type { BlockRef } from '../../api/observing/observation.ts'
 import { type BatchResult, type BlockTransfers, MAX_BATCH_ITEMS } from '../../api/workload/batches.ts'
@@ -79,6 +80,7 @@ export class BuiltInWallet implements Wallet {
     }
   }
 
+  /** Returns the next nonce of each account, or null for an account that cannot pay for its share of the backlog. */
   async cursors(accounts: readonly number[]): Promise<(string | null)[]> {
     const found = await this.#node.accounts(accounts.map(index => required(this.#addresses[index], 'account', index)))
     return found.map(account => {
@@ -134,7 +136,10 @@ export class BuiltInWallet implements Wallet {
     return { hash, parent: block.parent, height: block.height, transactions }
   }
 
-  /** Lists only the changes of the wallet's own accounts. None of them makes blocks, so none receives fees. */
+  /**
+   * Describes a transfer for the judge: the nonce that it spends, and the balances that it changes. It lists only the
+   * wallet's own accounts. None of them makes blocks, so none receives fees.
+   */
   #effectsOf({ id, sender, recipient, amount, fee, nonce }: Transfer) {
     const change = (address: string, add: number) => {
       const key = this.#keyOfAddress.get(address)
@@ -144,6 +149,7 @@ export class BuiltInWallet implements Wallet {
     return { id, spends: `${sender.slice(0, NAME_DIGITS)}/${nonce}`, changes }
   }
 
+  /** Signs a transfer to another account of the wallet. Recipient, amount and fee follow from the order's `serial`. */
   #sign(account: number, nonce: number, serial: number, payload: Uint8Array): SignedTransaction {
     const { length } = this.#signers
     const sender = required(this.#signers[account], 'account', account)

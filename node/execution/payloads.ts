@@ -1,5 +1,7 @@
 // Keeps an execution client on the node's chain. `build`, `check` and `follow` need a chain that does not change
 // meanwhile: call them during an import or inside `Importer.exclusive`.
+// An execution client, such as geth, builds and executes *payloads*, which are its own blocks. Each block of this chain
+// carries one payload, split into transactions that are called *carriers* (carriers.ts).
 
 import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 import {
@@ -127,7 +129,8 @@ export class Payloads {
 }
 
 /**
- * Begins the work again when the client was restarted in it, so that the client first gets the blocks that it has lost.
+ * Runs `work`, and runs it again if the client restarted meanwhile, so that the client first gets the blocks that it
+ * has lost.
  */
 async function acrossRestarts<T>(work: () => Promise<T>): Promise<T> {
   for (;;) {

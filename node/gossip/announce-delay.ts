@@ -21,7 +21,10 @@ export function announceDelayMs(peers: readonly Pick<PeerInfo, 'latencyMs'>[], h
 /** A hop takes three messages: the offer, its answer and the block. */
 const OFFER_ROUND_TRIPS = 1.5
 
-/** Returns the delay for stacks that offer a block before they send it; undefined without `eagerGossip`. */
+/**
+ * Returns a function that computes the delay for a stack that offers a block before it sends it. The *sweep* is the
+ * offer to all remaining peers after that delay. Returns undefined if the defence `eagerGossip` is off.
+ */
 export const sweepDelayOf = (
   defences: Defences | undefined,
   peers: () => readonly PeerInfo[],

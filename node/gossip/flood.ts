@@ -12,6 +12,7 @@ const MAX_SEEN = 32_768
 /** The most messages that are being validated at one time. */
 const MAX_JUDGED_AT_ONCE = 16_384
 
+/** Counts of messages: those whose ids are remembered (`seen`), and those that are being validated (`judged`). */
 export interface FloodBounds {
   readonly seen: number
   readonly judged: number
@@ -44,7 +45,7 @@ export class Flood {
     return true
   }
 
-  /** Takes the verdict. Returns the peers that have the message already, or null when it is not to be forwarded. */
+  /** Ends the validation of a message. Returns the peers that already have it, or null if it must not be forwarded. */
   judged(id: MessageId, verdict: ValidationResult): ReadonlySet<PeerId> | null {
     const holders = this.#judged.get(id)
     this.#judged.delete(id)

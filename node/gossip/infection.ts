@@ -2,6 +2,8 @@
 // `infectionTarget` peers took it, or until so many had it already that the network must be saturated with it.
 // Source: Casper's network documentation, "Gossiping".
 // Names, limits and the treatment of time-outs are those of casper-node's gossip table.
+// A peer is *infected* when it takes an item as new, and is a *holder* when it has the item or was asked about it. An
+// item passes through three phases: fetching, judging (validation) and spreading.
 
 import { wholeOf } from '../../api/values/shares.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
@@ -192,7 +194,7 @@ export class InfectionTable {
       const fresh = createEntry('fetching', this.#now + this.#options.fetchTimeoutMs)
       this.#active.set(item, fresh)
       fresh.holders.add(from)
-      this.#await(fresh, from)
+      this.#setSource(fresh, from)
     } else if (entry !== undefined && entry.holders.size < MAX_HOLDERS) {
       if (entry.phase !== 'spreading' && !entry.holders.has(from)) entry.alternates.push(from)
       entry.holders.add(from)
@@ -225,7 +227,7 @@ export class InfectionTable {
       entry = createEntry('spreading', 0)
       this.#active.set(item, entry)
     }
-    this.#release(entry)
+    this.#clearSource(entry)
     entry.phase = 'spreading'
     entry.awaitsSweep = awaitsSweep
     this.#spread(item, entry)
@@ -248,6 +250,7 @@ export class InfectionTable {
     this.#spread(item, entry)
   }
 
+  /** Forgets old finished items, and handles the offers, fetches and validations whose time is up. */
   #tick(): void {
     for (const [item, until] of this.#finished) {
       if (until > this.#now) break
@@ -284,8 +287,9 @@ export class InfectionTable {
     else this.#finish(item, left <= 0 ? 'saturated' : 'no-peers-left')
   }
 
+  /** Requests the item from the next connected peer that has offered it, or drops the item if there is none. */
   #fetchFromNext(item: ItemId, entry: Entry): void {
-    this.#release(entry)
+    this.#clearSource(entry)
     let next = entry.alternates.shift()
     while (next !== undefined && !this.#peers.has(next)) next = entry.alternates.shift()
     if (next === undefined) {
@@ -294,13 +298,13 @@ export class InfectionTable {
     }
     entry.phase = 'fetching'
     entry.until = this.#now + this.#options.fetchTimeoutMs
-    this.#await(entry, next)
+    this.#setSource(entry, next)
     this.#effects.push({ kind: 'fetch', item, from: next })
   }
 
   #finish(item: ItemId, reason: FinishReason): void {
     const entry = this.#active.get(item)
-    if (entry !== undefined) this.#release(entry)
+    if (entry !== undefined) this.#clearSource(entry)
     this.#active.delete(item)
     this.#finished.set(item, this.#now + this.#options.finishedEntryMs)
     dropOldest(this.#finished, MAX_FINISHED_ITEMS)
@@ -309,7 +313,7 @@ export class InfectionTable {
 
   /** Drops an item that no peer could send. It is not remembered as finished, so it may be offered again. */
   #forget(item: ItemId, entry: Entry): void {
-    this.#release(entry)
+    this.#clearSource(entry)
     this.#active.delete(item)
     this.#effects.push({ kind: 'finished', item, reason: 'unavailable' })
   }
@@ -318,12 +322,12 @@ export class InfectionTable {
     return this.#active.size < MAX_ACTIVE_ITEMS && (this.#fetches.get(peer) ?? 0) < MAX_FETCHES_PER_PEER
   }
 
-  #await(entry: Entry, source: PeerId): void {
+  #setSource(entry: Entry, source: PeerId): void {
     entry.source = source
     this.#fetches.set(source, (this.#fetches.get(source) ?? 0) + 1)
   }
 
-  #release(entry: Entry): void {
+  #clearSource(entry: Entry): void {
     if (entry.source === null) return
     const left = required(this.#fetches.get(entry.source), 'the fetches from', entry.source) - 1
     if (left > 0) this.#fetches.set(entry.source, left)

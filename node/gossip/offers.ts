@@ -21,12 +21,12 @@ interface PendingItem {
 }
 
 export class Offers {
-  readonly #coming = new Map<string, PendingItem>()
+  readonly #pending = new Map<string, PendingItem>()
   /** When each was settled; the oldest are forgotten first. */
   readonly #settled = new Map<string, number>()
 
   get size(): number {
-    return this.#coming.size
+    return this.#pending.size
   }
 
   /**
@@ -37,11 +37,11 @@ export class Offers {
     const fetch: string[] = []
     for (const item of items) {
       if (this.#settled.has(item)) continue
-      const coming = this.#coming.get(item)
-      if (coming === undefined && this.#coming.size >= MAX_COMING) continue
+      const coming = this.#pending.get(item)
+      if (coming === undefined && this.#pending.size >= MAX_COMING) continue
       isNew = true
       if (coming === undefined) {
-        this.#coming.set(item, { holders: [peer], asked: 1 })
+        this.#pending.set(item, { holders: [peer], asked: 1 })
         fetch.push(item)
       } else if (coming.holders.length < MAX_OFFERING_PEERS && !coming.holders.includes(peer)) coming.holders.push(peer)
     }
@@ -60,9 +60,9 @@ export class Offers {
   missed(items: readonly string[]): ReadonlyMap<PeerId, readonly string[]> {
     const next = new Map<PeerId, string[]>()
     for (const item of items) {
-      const coming = this.#coming.get(item)
+      const coming = this.#pending.get(item)
       const peer = coming?.holders[coming.asked++]
-      if (peer === undefined) this.#coming.delete(item)
+      if (peer === undefined) this.#pending.delete(item)
       else next.set(peer, [...(next.get(peer) ?? []), item])
     }
     return next
@@ -79,12 +79,12 @@ export class Offers {
     return holders
   }
 
-  /** Works like `settle`, but the items may be offered again. */
+  /** Stops fetching the items, but accepts later offers of them. Returns the peers that are known to have them all. */
   release(items: readonly string[]): PeerId[] {
     const counts = new Map<PeerId, number>()
     for (const item of items) {
-      for (const peer of this.#coming.get(item)?.holders ?? []) counts.set(peer, (counts.get(peer) ?? 0) + 1)
-      this.#coming.delete(item)
+      for (const peer of this.#pending.get(item)?.holders ?? []) counts.set(peer, (counts.get(peer) ?? 0) + 1)
+      this.#pending.delete(item)
     }
     return [...counts].filter(([, count]) => count === items.length).map(([peer]) => peer)
   }

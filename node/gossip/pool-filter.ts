@@ -1,6 +1,6 @@
-// A Bloom filter of a node's pool, so that a new peer sends only what the node lacks.
-// Encoded as a key and the bits, the lowest of each byte first. Each request has its own key: what one filter hides by
-// chance, the next peer sends.
+// A Bloom filter of a node's transaction pool. The node sends it to a new peer, which answers with only the
+// transactions that the node lacks. A filter is a hash key followed by the bits, the lowest of each byte first. Each
+// request has its own key, so a transaction that one filter matches by chance comes from the next peer.
 
 import type { Rng } from '../../foundation/math/random.ts'
 import { required } from '../../foundation/required.ts'
@@ -46,6 +46,7 @@ const byteOf = (filter: Uint8Array, bit: number): number => required(filter[bit 
 const MODULUS = 2 ** 31 - 1
 const MULTIPLIER = 16_807
 
+/** Returns the positions of the filter's bits that stand for this transaction. */
 function bitsOf(filter: Uint8Array, transaction: SignedTransaction): number[] {
   let state = keyedHash(transaction, filter.subarray(0, HASH_KEY_BYTES), MAX_KEYED_HASH_BYTES) % MODULUS
   return Array.from({ length: PROBES }, () => {

@@ -114,6 +114,7 @@ export class FullPeers {
     }))
   }
 
+  /** Returns the stored header with this hash if it is on our main chain. */
   async #mainHeader(hash: Hash): Promise<SignedHeader | undefined> {
     const { store } = this.#parts
     const bytes = await store.header(hash)
@@ -121,7 +122,11 @@ export class FullPeers {
     return header && (await store.mainAt(header.message.height)) === hash ? header : undefined
   }
 
-  /** Returns the first answer that is proved, or undefined if peers answered and none could prove it. */
+  /**
+   * Asks full peers in turn, and returns the first answer that is proved, or undefined if peers answered and none could
+   * prove it. `question` makes the request for each peer, and a peer with a false answer is reported for `lie`. @throws
+   * UnprovenError if no peer answers
+   */
   async #ask<T>(
     what: string,
     method: Method,
@@ -147,6 +152,7 @@ export class FullPeers {
     return undefined
   }
 
+  /** Sends the request to one peer, and checks its first frame with `read`. `silent` means that the request failed. */
   async #answer<T>(
     peer: PeerId,
     method: Method,

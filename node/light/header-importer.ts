@@ -1,5 +1,5 @@
-// The only way for a header into the chain of a light node. The syncer has checked it and verified its
-// signatures before.
+// Stores headers and adds them to the chain of a light node, one at a time. The syncer has already checked them and
+// verified their signatures.
 import {
   type Chain,
   type Equivocation,
@@ -53,7 +53,10 @@ export class HeaderImporter {
     await this.#tail
   }
 
-  /** This is also called when a certificate moved the head. Call it only from inside `exclusive` or an import. */
+  /**
+   * Stores the new main chain and reports the head, after a header or a certificate has moved it. Call it only from
+   * inside `exclusive` or an import.
+   */
   async headMoved(change: Reorg): Promise<void> {
     const { store, onHead } = this.#parts
     const { ancestor, applied, reverted } = change

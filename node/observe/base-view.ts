@@ -1,4 +1,5 @@
-// What full and light nodes alike show of themselves over HTTP.
+// The base class of what a node shows over HTTP: its status, its peers and its evidence of equivocation. full-view.ts
+// and light/light-view.ts add blocks, accounts and transactions.
 
 import type { NodeConfig } from '../../api/configs/node-config.ts'
 import { aheadMsAt, type ChainTime, trueTimeOf } from '../../api/control/time-jumps.ts'
@@ -56,6 +57,7 @@ export abstract class BaseView {
     return this.#parts.storeFailure()
   }
 
+  /** Accepts or refuses a client's transaction, which `submit` has decoded. */
   protected abstract take(transaction: SignedTransaction): Promise<Submission>
 
   async submit(bytes: Uint8Array): Promise<Submission> {

@@ -1,4 +1,5 @@
-// Feeds partition-suspicion.ts with the present state of the node.
+// Watches whether this node is cut off from the rest of the network. It gathers the recent blocks and the lost peers
+// for partition-suspicion.ts, which decides. The result appears in the node's status, and makes it dial other peers.
 import type { Chain } from '../chain/index.ts'
 import type { BlockSilence } from '../peers/block-silence.ts'
 import type { PeerKeeper } from '../peers/keeper.ts'

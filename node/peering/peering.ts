@@ -1,4 +1,5 @@
 // Carries out the decisions of node/peers over a stack: dials, disconnections, offences and bans.
+// The `PeerKeeper` makes those decisions. A *plan* is its list of peers to dial and to disconnect now.
 import { isBehindNat } from '../../api/configs/nat-address.ts'
 import type { Metrics } from '../../runtime/observe/metrics.ts'
 import { type KeeperInit, PeerKeeper } from '../peers/keeper.ts'
@@ -46,8 +47,8 @@ export class Peering {
   }
 
   start(): void {
-    this.#timer = setInterval(() => this.#plan(), PLAN_INTERVAL_MS)
-    this.#plan()
+    this.#timer = setInterval(() => this.#runPlan(), PLAN_INTERVAL_MS)
+    this.#runPlan()
   }
 
   stop(): void {
@@ -113,11 +114,11 @@ export class Peering {
   #planSoon(): void {
     this.#soon ??= setTimeout(() => {
       this.#soon = undefined
-      this.#plan()
+      this.#runPlan()
     }, PLAN_SOON_MS)
   }
 
-  #plan(): void {
+  #runPlan(): void {
     const { stack, now, metrics } = this.#parts
     if (this.#stopped.signal.aborted) return
     const plan = this.keeper.plan(stack.peers(), now(), this.isCutOff())

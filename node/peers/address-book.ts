@@ -221,6 +221,10 @@ export class AddressBook {
     return mostFailed(fullestBucket([newcomer, ...fresh], entry => buckets.ofNew(entry, entry.sourceGroup)))
   }
 
+  /**
+   * Keeps the tried table within its size after `newcomer` has entered it. An old entry is not dropped at once: it
+   * becomes a *collision*, and goes only if it fails a test dial.
+   */
   #boundTried(newcomer: PeerId): void {
     const buckets = this.#buckets
     const { defences, tableSize = MAX_TRIED } = this.#options
@@ -236,6 +240,7 @@ export class AddressBook {
     else this.#triedCollisions.set(oldest.id, newcomer)
   }
 
+  /** Ends the test of a tried peer. It stays if it has answered, and otherwise its replacement does. */
   #resolveCollision(id: PeerId, hasAnswered: boolean): void {
     const newcomer = this.#triedCollisions.get(id)
     if (newcomer === undefined) return

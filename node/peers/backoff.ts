@@ -17,13 +17,15 @@ const REDIAL_TIMEOUT_MIN_MS = 1_000
 const HANDSHAKE_ROUND_TRIPS = 8
 
 /**
- * Returns the wait after `failures` failed dials. It grows exponentially, and `jitter` spreads it over its upper half.
+ * Returns the wait after `failures` failed dials. It grows exponentially, and `jitter` (0 to 1) spreads it over its
+ * upper half. `urgent` lowers the cap to `URGENT_CAP_MS`.
  */
 export function backoffMs(failures: number, jitter: number, urgent: boolean): number {
   const maxMs = urgent ? URGENT_CAP_MS : BACKOFF_CAP_MS
   return exponentialDelayMs({ baseMs: BACKOFF_BASE_MS, maxMs }, failures) * (0.5 + 0.5 * jitter)
 }
 
+/** The longest backoff from a peer that accepts connections and closes them immediately, as a full one does. */
 const EARLY_DISCONNECT_CAP_MS = 5_000
 
 /** True when the entry may be dialled now. */
@@ -38,8 +40,8 @@ export function isDue(entry: BookEntry, now: number, urgent: boolean): boolean {
 }
 
 /**
- * Tells whether the node may dial the entry, or still backs off from a full bootstrap node. That wait doubles with each
- * visit.
+ * Returns false while the node backs off from a bootstrap node that had no free slot. That wait doubles with each
+ * refused connection.
  */
 export function mayVisit(entry: BookEntry, now: number): boolean {
   const { source, lastSuccess, earlyDisconnects = 0 } = entry

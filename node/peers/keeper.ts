@@ -1,5 +1,6 @@
-// Combines the address book, the scores and the policy. It takes events and returns a plan, which node/peering carries
-// out.
+// Decides which peers a node connects to. It keeps the address book and the scores, takes events, and asks policy.ts
+// for a *plan* of dials and disconnections, which node/peering carries out. A peer is *lost* if its connection ended
+// without this node closing it. Anchors and feelers are explained in policy.ts, and scouts in partition-search.ts.
 
 import { isBehindNat } from '../../api/configs/nat-address.ts'
 import type { Defences } from '../../api/control/attack.ts'
@@ -57,6 +58,7 @@ export class PeerKeeper {
   /** The peers that this node is disconnecting. They do not count as lost. */
   readonly #dropping = new Set<PeerId>()
   #savedAnchors: readonly PeerId[]
+  /** When a lost peer was last dialled. `#seekJitter`, from 0 to 1, lengthens the wait until the next such dial. */
   #lastSeekAt = Number.NEGATIVE_INFINITY
   #seekJitter = 0
   #lastFeelerAt: number | null = null
@@ -147,8 +149,8 @@ export class PeerKeeper {
   }
 
   /**
-   * Tells whether the inbound slots are full. This matters only without eviction, when they go to the peers that come
-   * first.
+   * Tells whether a new inbound peer must be refused because all slots are taken. That happens only when the defence
+   * `inboundEviction` is off. Otherwise the peer is admitted, and the next plan evicts one.
    */
   #lacksSlotFor(peer: PeerId): boolean {
     if (this.#defences.inboundEviction !== false) return false
@@ -176,6 +178,7 @@ export class PeerKeeper {
     return { connect: [...usual.connect, ...connect], disconnect: [...usual.disconnect, ...disconnect] }
   }
 
+  /** Passes the tests of connected peers in the address book, and chooses the anchors for the next start. */
   #updateBook(connected: readonly PeerInfo[], now: number): void {
     // A connected peer needs no test.
     for (const id of this.book.colliding()) if (this.#connected.has(id)) this.book.succeeded(id, now)
@@ -205,6 +208,7 @@ export class PeerKeeper {
     }
   }
 
+  /** Notes the plan's dials and disconnections as in progress, and returns the plan. */
   #record(result: PeerPlan, now: number): PeerPlan {
     for (const { peer, reason } of result.connect) {
       this.#dialling.add(peer.id)

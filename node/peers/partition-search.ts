@@ -1,6 +1,6 @@
-// A node that seems cut off although its slots are full dials scouts: extra peers in network groups where it has none.
-// After Bitcoin's extra outbound peer for a stale tip. Scouts take no slot, so they never delay the redial of a
-// lost peer.
+// Searches for the other side of a partition. A node that gets too few blocks although its outbound slots are full
+// dials *scouts*: extra peers in network groups (IP prefixes) where it has none. The model is Bitcoin's extra outbound
+// peer for a stale tip. Scouts take no slot, so they never delay the redial of a lost peer.
 
 import { isBehindNat } from '../../api/configs/nat-address.ts'
 import { type Rng, sample } from '../../foundation/math/random.ts'
@@ -38,7 +38,8 @@ export class PartitionSearch {
   #wait: { readonly since: number; readonly ms: number } | undefined
 
   /**
-   * Ends the trial of a scout that had its time: it takes a free slot, or that of a less useful peer, or is dropped.
+   * Ends the trial of one scout that has been connected for `TRIM_AFTER_MS`. The scout becomes an ordinary outbound
+   * peer. If there are then too many, it returns the least useful one to disconnect, which may be the scout.
    */
   settle({ connected, dialling, entries, deliveries }: PolicyState, limits: Limits, now: number): Drop[] {
     for (const id of this.scouts)

@@ -1,6 +1,7 @@
 // Decides which peers to dial and which to disconnect, as a pure function of the known peers.
 // A peer is "lost" if its connection ended without this node closing it. A "feeler" is a dial that tests an address,
 // and an "anchor" is a peer that is dialled first after a restart. Both terms are Bitcoin's.
+// To "seek" is to redial a lost peer, and to "trim" is to disconnect an outbound peer above the limit.
 
 import { isBehindNat } from '../../api/configs/nat-address.ts'
 import type { NodeConfig } from '../../api/configs/node-config.ts'
@@ -116,6 +117,10 @@ export function planPeers(state: PolicyState, limits: Limits, now: number, rng: 
   return { connect: planDials(state, staying, takesNoSlot, limits, now, rng), disconnect }
 }
 
+/**
+ * Picks the peers to disconnect: blocked ones, those above the limits per host and for inbound peers, and at most one
+ * excess outbound peer.
+ */
 function planDrops(state: PolicyState, takesNoSlot: TakesNoSlot, limits: Limits, now: number): Drop[] {
   const out: Drop[] = []
   let left = state.connected.filter(peer => {
@@ -155,6 +160,7 @@ function planDrops(state: PolicyState, takesNoSlot: TakesNoSlot, limits: Limits,
   return out
 }
 
+/** Chooses the excess outbound peer to disconnect. It is never an anchor. */
 function toTrim({ defences, deliveries }: PolicyState, settled: readonly PeerInfo[], limits: Limits): PeerInfo {
   const anchors = defences.anchors === false ? [] : chooseAnchors(settled, deliveries, limits.outbound)
   const others = settled.filter(({ id }) => !anchors.includes(id))
@@ -314,6 +320,9 @@ const isLost = ({ lostAt }: BookEntry, now: number): boolean => lostAt !== null 
 const isBootstrap = ({ source }: BookEntry): boolean => source === 'bootstrap'
 const wasPeer = (entry: BookEntry): boolean => entry.lastSuccess !== null && !hasTurnedAway(entry)
 const refusals = ({ failures, earlyDisconnects = 0 }: BookEntry): number => failures + earlyDisconnects
-/** Peers that have long been gone get fewer turns, so that they do not delay the heal of a new cut. */
+/**
+ * Returns the key by which lost peers are redialled, the lowest first. It is the time of the last dial, and later for
+ * peers that have long been gone, so that they do not delay the heal of a new partition.
+ */
 const turnOf = ({ lastAttempt, lostAt }: BookEntry, now: number): number =>
   (lastAttempt ?? 0) + Math.min(BACKOFF_CAP_MS, now - (lostAt ?? now))

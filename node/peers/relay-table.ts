@@ -26,11 +26,11 @@ export class RelayTable {
   }
 
   reported(target: PeerId, by: PeerId): void {
-    renew(this.#of(target).reporters, by, true, MAX_RELAYS)
+    renew(this.#entryOf(target).reporters, by, true, MAX_RELAYS)
   }
 
   failed(target: PeerId, relay: PeerId, now: number): void {
-    renew(this.#of(target).failedAt, relay, now, MAX_RELAYS)
+    renew(this.#entryOf(target).failedAt, relay, now, MAX_RELAYS)
   }
 
   /**
@@ -50,13 +50,14 @@ export class RelayTable {
       .map(({ id }) => id)
   }
 
-  #of(target: PeerId): RelayEntry {
+  #entryOf(target: PeerId): RelayEntry {
     const known = this.#known.get(target) ?? { reporters: new Map(), failedAt: new Map() }
     renew(this.#known, target, known, MAX_TARGETS)
     return known
   }
 }
 
+/** Sets the entry as the newest of the map, and drops the oldest entries beyond `max`. */
 function renew<Value>(map: Map<PeerId, Value>, peer: PeerId, value: Value, max: number): void {
   map.delete(peer)
   map.set(peer, value)

@@ -1,5 +1,5 @@
-// How often a node searches for peers: often while it wants more and searches find some, and not at the same moment as
-// all other nodes.
+// Decides when a node next searches for peers. It searches often ("eager") while it wants more peers and finds some,
+// and otherwise rarely ("calm"). The times are random, so that not all nodes search at the same moment.
 
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import type { Rng } from '../../foundation/math/random.ts'

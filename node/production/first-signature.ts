@@ -13,7 +13,8 @@ export const STANDSTILL_MS = 7_000
 
 export interface PeerProgress {
   /**
-   * We have the head and the justified checkpoint of its status, or better ones, and have asked it for our last vote.
+   * True if we have the head and the justified checkpoint of the peer's status, or better ones, and have asked the peer
+   * for our last vote.
    */
   readonly isCaughtUp: boolean
   /** For how long we have not been caught up with it, over all its connections. */

@@ -1,4 +1,5 @@
-// The load role: the sender of the workload, with a wallet that reaches the node without HTTP.
+// Sends the steady stream of transfers of a node with `spec.load`. It uses the same sender as the workload of an
+// experiment, with a wallet that reaches the node's ledger directly, without HTTP.
 
 import type { SendRequest, Wallet } from '../../api/workload/wallet.ts'
 import { StandingLoad } from '../../chaos/workload/standing-load.ts'
@@ -40,7 +41,7 @@ class PacedWallet extends BuiltInWallet {
   }
 }
 
-/** Answers only what a sender asks: its nonces, and whether a transfer still waits. */
+/** Gives the wallet direct access to the ledger. It answers only what sending needs: nonces, and pending transfers. */
 const inProcess = (ledger: () => Ledger): WalletNode => ({
   isLight: false,
   async submit(transactions) {

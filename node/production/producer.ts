@@ -1,4 +1,5 @@
 // Block production: on every new head a validator draws its ticket, waits as long as the lottery demands, and builds.
+// The *ticket* is its signature over the head, from which chain/lottery.ts derives the wait.
 
 import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 import {
@@ -74,6 +75,7 @@ function* untilDeadline<T>(candidates: Iterable<T>, deadline: Millis, now: () =>
 
 export class Producer {
   readonly #parts: ProducerParts
+  /** When production began or last restarted its waits. No wait counts from before it. Undefined while stopped. */
   #since: number | undefined
   #timer: NodeJS.Timeout | undefined
   #draw: Draw | undefined
@@ -126,11 +128,11 @@ export class Producer {
     this.#wasHeld = false
     const { hash: parent, timestamp } = chain.head
     const last = this.#draw
-    if (last && last.parent !== parent) this.#finish(last)
+    if (last && last.parent !== parent) this.#finishLateDraw(last)
     const ticket = last?.parent === parent ? last.ticket : key.sign(chain.ticketRoot())
     const due = Math.max(timestamp, this.#since) + chain.waitMs(toHex(key.publicKey), ticket)
     this.#draw = { parent, ticket, due }
-    this.#timer = setTimeout(() => this.#due(), this.#untilMs(due))
+    this.#timer = setTimeout(() => this.#buildWhenDue(), this.#untilMs(due))
   }
 
   #untilMs(due: Millis): Millis {
@@ -141,7 +143,7 @@ export class Producer {
    * Builds when the wait is over. Blocks that wait to be executed come first, because one of them may be the new head.
    * An overloaded node would otherwise add more blocks, each on a head that the others have left.
    */
-  async #due(): Promise<void> {
+  async #buildWhenDue(): Promise<void> {
     const { chain, now, checkedHeight, settled } = this.#parts
     const draw = this.#draw
     await settled()
@@ -149,7 +151,7 @@ export class Producer {
     if (now() < draw.due) this.headMoved()
     else if (checkedHeight() <= chain.head.height + MAX_BEHIND) await this.#buildOnHead(draw)
     // The blocks of the better chain move the head when they arrive. If they never do, sync drops their branch.
-    else this.#timer = setTimeout(() => this.#due(), chain.genesis.blockIntervalMs)
+    else this.#timer = setTimeout(() => this.#buildWhenDue(), chain.genesis.blockIntervalMs)
   }
 
   async #buildOnHead(draw: Draw): Promise<void> {
@@ -164,7 +166,7 @@ export class Producer {
   /**
    * Finishes a draw on the previous head if it is nearly over. In a DAG, the next block merges a block beside the head.
    */
-  #finish(draw: Draw): void {
+  #finishLateDraw(draw: Draw): void {
     const { chain, now, settled } = this.#parts
     if (draw.due - now() > FINISHED_SHARE * chain.genesis.blockIntervalMs) return
     clearTimeout(this.#lateTimer)
@@ -173,11 +175,14 @@ export class Producer {
       await settled()
       // A block that no other block could merge any more is not built.
       if (draw !== this.#late || !chain.mergeable(draw.parent)) return
-      if (now() < draw.due) this.#finish(draw)
+      if (now() < draw.due) this.#finishLateDraw(draw)
       else this.#build(draw)
     }, this.#untilMs(draw.due))
   }
 
+  /**
+   * Builds, signs and delivers a block on the draw's parent, unless a fault forbids it or it would be our second there.
+   */
   #build({ parent, ticket }: Draw, candidates = this.#parts.candidates): void {
     const { chain, key, now, deliver, mayProduce } = this.#parts
     this.#wasHeld = mayProduce?.((chain.get(parent)?.height ?? 0) + 1) === false

@@ -77,6 +77,7 @@ export class AccountNode extends LeafNode {
 export type State = Node
 export const emptyState: State = zeroNode(0)
 
+/** Returns the account's place in the tree. Bit n of the path chooses the left (0) or right (1) child at depth n. */
 export const pathOf = (address: Uint8Array): Uint8Array => digest(address)
 export const bitAt = (path: Uint8Array, depth: number): number =>
   (required(path[depth >> 3], 'the bit at depth', depth) >> (7 - (depth & 7))) & 1
@@ -106,6 +107,7 @@ export const subtreeOf = (accounts: readonly AccountEntry[], depth: number): Sta
     emptyState,
   )
 
+/** Returns a copy of the subtree at `depth` with the leaf added or replaced. */
 function put(node: Node, leaf: AccountNode, depth: number): Node {
   if (node instanceof BranchNode) {
     return bitAt(leaf.path, depth)
@@ -116,6 +118,7 @@ function put(node: Node, leaf: AccountNode, depth: number): Node {
   return split(node, leaf, depth)
 }
 
+/** Builds the subtree of two leaves, with branches down to the first bit in which their paths differ. */
 function split(a: AccountNode, b: AccountNode, depth: number): Node {
   const bitA = bitAt(a.path, depth)
   const bitB = bitAt(b.path, depth)
@@ -141,12 +144,12 @@ function remove(node: Node, path: Uint8Array, depth: number): Node {
 /** Returns the 32-byte root. It hashes what changed level by level, four nodes at a time, which halves the cost. */
 export function stateRoot(state: State): Uint8Array {
   const levels: HashComputationLevel[] = []
-  collect(state, 0, levels)
+  collectUnhashed(state, 0, levels)
   if (levels.length > 0) hasher.executeHashComputations(levels)
   return state.root
 }
 
-function collect(node: Node, depth: number, levels: HashComputationLevel[]): void {
+function collectUnhashed(node: Node, depth: number, levels: HashComputationLevel[]): void {
   if (node instanceof AccountNode) {
     // Reading the root computes it.
     node.rootHashObject
@@ -161,8 +164,8 @@ function collect(node: Node, depth: number, levels: HashComputationLevel[]): voi
     levels[depth] = level
   }
   level.push(node.left, node.right, node)
-  collect(node.left, depth + 1, levels)
-  collect(node.right, depth + 1, levels)
+  collectUnhashed(node.left, depth + 1, levels)
+  collectUnhashed(node.right, depth + 1, levels)
 }
 
 /** Yields every account, in the order of the paths. */

@@ -7,6 +7,10 @@ import { type Account, getAccount, pathOf, type State, setAccount } from './acco
 
 type Entry = { readonly address: Uint8Array; readonly path: Uint8Array; account: Account; changed: boolean }
 
+/**
+ * The result of executing a block. `absorbed` lists the transactions that applied from the side blocks that it merges.
+ * Only a block of a DAG merges others.
+ */
 export type Execution =
   | { readonly kind: 'executed'; readonly state: State; readonly absorbed: readonly SignedTransaction[] }
   | { readonly kind: 'invalid'; readonly code: InvalidCode; readonly message: string }

@@ -1,5 +1,5 @@
-// A state as bytes, for the store: its accounts in path order, 48 bytes each. The reader compares the root.
-// A snapshot is the state of the finalized block with the headers that lead to it.
+// Encodes states and snapshots for the store. A state is its accounts in the order of the tree, 48 bytes each. A
+// snapshot is the state of the finalized block with the headers that lead to that block.
 
 import { ByteListType, ByteVectorType, ContainerType, UintBigintType } from '@chainsafe/ssz'
 import { required } from '../../../foundation/required.ts'

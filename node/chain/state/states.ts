@@ -1,5 +1,6 @@
-// Which states stay in memory: the recent ones, every n-th main-chain state since finality, and the latest computed (a
-// branch being imported far below the head must not lose the state it builds on). The rest is computed again by replay.
+// Caches the state after each block, and decides which states stay in memory: the recent ones, every n-th main-chain
+// state since finality (the *sparse* states), and the latest computed ones, on which a branch far below the head may be
+// building. The chain computes any other state again by replaying blocks.
 
 import type { ChainBounds } from '../bounds.ts'
 import type { BlockTree } from '../tree.ts'

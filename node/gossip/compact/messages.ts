@@ -1,5 +1,6 @@
-// The three messages of compact relay, as an SSZ union. Each names a block by the id that the whole block has
-// in gossip.
+// The three messages of compact block relay (BIP 152), as an SSZ union: a block with short ids in place of its
+// transactions, a request for the transactions that the receiver lacks, and the answer. Each names the block by the id
+// that the whole block has in gossip.
 import {
   BitArray,
   BitListType,

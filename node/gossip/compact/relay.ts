@@ -122,11 +122,11 @@ export class CompactRelay {
     const ofPeer = this.#offers.filter(other => other.from === from)
     if (ofPeer.length >= MAX_OFFERS_PER_PEER) this.#drop(required(ofPeer[0], 'the oldest offer'))
     this.#offers = [...this.#offers, offer].slice(-MAX_OFFERS)
-    if (delayMs === 0) this.#ask(offer)
-    else this.#init.after(delayMs, () => this.#ask(offer))
+    if (delayMs === 0) this.#requestMissing(offer)
+    else this.#init.after(delayMs, () => this.#requestMissing(offer))
   }
 
-  /** Looks among the prefilled transactions, then in the pool, then in the previous blocks. */
+  /** Finds the block's transactions among the prefilled ones, then in the pool, then in the previous blocks. */
   #search(compact: CompactBlock, from: PeerId): PartialBody {
     let body = matchShortIds(compact, this.#maySearch(from) ? compact.prefilled : [])
     const previous = this.#previous.map(block => () => {
@@ -141,7 +141,7 @@ export class CompactRelay {
     return body
   }
 
-  #ask(offer: Offer): void {
+  #requestMissing(offer: Offer): void {
     if (!this.#offers.includes(offer)) return
     const { id } = offer.compact
     offer.isAsked = true
@@ -150,12 +150,15 @@ export class CompactRelay {
       this.#init.send(offer.from, encodeRelayMessage({ kind: 'request', id, wanted: offer.body.map(found => !found) }))
   }
 
+  /**
+   * Fills the gaps of the body with the peer's transactions. After a collision of short ids, it requests all of them.
+   */
   #onAnswer(offer: Offer, transactions: readonly SignedTransaction[]): void {
     const isAsRequested = transactions.length === offer.body.filter(found => !found).length
     const rest = transactions.values()
     offer.body = offer.body.map(found => found ?? rest.next().value)
     if (isAsRequested && this.#restore(offer, [...offer.compact.prefilled, ...transactions])) return
-    if (isAsRequested && transactions.length < offer.body.length) this.#ask(offer)
+    if (isAsRequested && transactions.length < offer.body.length) this.#requestMissing(offer)
     else {
       // No collision explains this: the count is wrong, or every byte of the block came from the peer.
       this.#drop(offer)
@@ -212,6 +215,7 @@ export class CompactRelay {
     return this.#searches.waitMs(peer, this.#init.now(), 0) <= 0
   }
 
+  /** Counts work against the peer's `searchRate`. `cost` is in transactions hashed. */
   #charge(peer: PeerId, cost: number): void {
     this.#searches.book(peer, this.#init.now(), cost)
   }

@@ -15,6 +15,7 @@ const keyOf = (id: MessageId): Uint8Array => fromHex(id).subarray(0, HASH_KEY_BY
 
 /**
  * Returns the shortest ids that differ from each other, and rarely match others in a pool of `poolCount` transactions.
+ * `received` are the ids with which the block arrived, which are reused if they are long enough.
  */
 export function shortIdsOf(
   { transactions }: Block,

@@ -52,7 +52,9 @@ export class Channel {
     return received
   }
 
-  /** Whether the peer keeps reading: something was written since the last call, or nothing waits. */
+  /**
+   * Tells whether the peer keeps reading, which it does if we could write since the last call or have nothing to send.
+   */
   takeMoving(): boolean {
     const moving = this.#written || this.#outbox.isEmpty
     this.#written = false
@@ -132,7 +134,7 @@ export class Channel {
     }
   }
 
-  /** Messages of one turn of the event loop are written together. */
+  /** Schedules a flush, so that the messages of one turn of the event loop are written together. */
   #flushSoon(): void {
     if (this.#flushing) return
     this.#flushing = true

@@ -1,4 +1,5 @@
-// Dispatches the messages of one peer, and sends requests to it.
+// Dispatches the messages of one peer of the casper stack to the heartbeat, the gossip or the request server, and sends
+// requests to that peer.
 import { type Hash, MAX_TRANSACTION_BYTES, MAX_TRANSACTIONS_PER_BLOCK } from '../../chain/index.ts'
 import { type Method, methods, type RequestOptions, type StackEvents } from '../../port/stack.ts'
 import { type MethodLimits, strayCost } from '../limits.ts'
@@ -41,11 +42,13 @@ export class Conversation {
     this.#server = new RequestServer(peer.outgoing)
   }
 
+  /** Sends a request, and yields the frames of the answer. @throws RequestFailed */
   ask(method: Method, content: Uint8Array, options: RequestOptions): AsyncGenerator<Uint8Array> {
     const request = { kind: 'Request', method: methods.indexOf(method), content } as const
     return this.#client.ask(request, this.#init.limits[method], options)
   }
 
+  /** Requests the transactions at these indices of a block, and yields them encoded. */
   askTransactions(block: Hash, places: readonly number[]): AsyncGenerator<Uint8Array> {
     const question: Question = { kind: 'GetTransactions', block: Buffer.from(block, 'hex'), places: [...places] }
     const limits = { maxFrameBytes: MAX_TRANSACTION_BYTES, maxFrames: places.length }

@@ -55,7 +55,10 @@ export class Endpoint {
     const { self, stack } = this.#options
     const port = await this.#wire.listen(raw => {
       // Before the handshake succeeds there is no known peer to report.
-      this.#introduce(raw, 'server', AbortSignal.timeout(HANDSHAKE_TIMEOUT_MS)).then(onIntroduced, () => undefined)
+      this.#secureAndIdentify(raw, 'server', AbortSignal.timeout(HANDSHAKE_TIMEOUT_MS)).then(
+        onIntroduced,
+        () => undefined,
+      )
     })
     this.#address = announcedAddress(stack.config, port)
     this.#ownHandshake = introduce(stack, this.#credentials, { peer: self, address: this.#address })
@@ -67,7 +70,7 @@ export class Endpoint {
     for (const address of addresses) {
       signal.throwIfAborted()
       try {
-        const introduced = await this.#introduce(await this.#wire.dial(address, signal), 'client', signal)
+        const introduced = await this.#secureAndIdentify(await this.#wire.dial(address, signal), 'client', signal)
         if (introduced.peer === id) return introduced
         introduced.channel.close('another peer than expected')
         failure = new HandshakeError(`at ${address} is ${introduced.peer}, not ${id}`)
@@ -82,7 +85,11 @@ export class Endpoint {
     return this.#wire.close()
   }
 
-  async #introduce(raw: RawConnection, side: 'client' | 'server', signal: AbortSignal): Promise<IdentifiedConnection> {
+  async #secureAndIdentify(
+    raw: RawConnection,
+    side: 'client' | 'server',
+    signal: AbortSignal,
+  ): Promise<IdentifiedConnection> {
     const { socket, publicKey } = await this.#handshakes.secure(raw.stream, side, signal)
     const channel = new Channel(socket, this.#options.channel)
     channel.closed.addEventListener('abort', () => raw.stream.destroy(), { once: true })

@@ -100,7 +100,7 @@ export class Gossip {
     switch (message.kind) {
       case 'Broadcast':
         if (this.rates.take(kind, from))
-          this.#admit(from, message.content, () => this.#judge(from, kind, message.content))
+          this.#admit(from, message.content, () => this.#validate(from, kind, message.content))
         break
       case 'Gossip':
         this.#onOffer(from, idOf(message))
@@ -132,13 +132,13 @@ export class Gossip {
     // An item without room is dropped, and requested from another holder after a timeout.
     this.#admit(from, content, async () => {
       this.#feed({ kind: 'arrived', item })
-      await this.#take(from, item, content)
+      await this.#validateAndSpread(from, item, content)
       if (kind === 'block') this.resume()
     })
   }
 
   /** Has the node validate an item, and offers it to others if it is valid. */
-  async #take(from: PeerId, item: ItemId, content: Uint8Array): Promise<void> {
+  async #validateAndSpread(from: PeerId, item: ItemId, content: Uint8Array): Promise<void> {
     const [kind, hash] = kindAndHashOf(item)
     const block =
       kind === 'block' ? await this.transactions.complete(hash, content, from, this.#table.holders(item)) : undefined
@@ -147,7 +147,7 @@ export class Gossip {
       this.#feed({ kind: 'unserved', item, from })
       return
     }
-    const verdict = await this.#judge(from, kind, object)
+    const verdict = await this.#validate(from, kind, object)
     if (verdict === 'accept') this.#spread(item, content, block)
     else if (verdict === 'ignore' && kind === 'block' && this.#paused.size < MAX_PAUSED_BLOCKS) {
       this.#paused.set(item, hash)
@@ -167,7 +167,7 @@ export class Gossip {
     return undefined
   }
 
-  async #judge(from: PeerId, kind: ItemKind, bytes: Uint8Array): Promise<ValidationResult> {
+  async #validate(from: PeerId, kind: ItemKind, bytes: Uint8Array): Promise<ValidationResult> {
     const { events, maxBytes, onAddress } = this.#init
     if (kind === 'address') return await onAddress(bytes, from)
     if (bytes.length > maxBytes[kind]) {
@@ -191,6 +191,7 @@ export class Gossip {
     }
   }
 
+  /** Stores a valid item and begins to offer it. Returns how many peers got an offer immediately. */
   #spread(item: ItemId, content: Uint8Array, block?: Uint8Array): number {
     const { now, sweepDelayMs } = this.#init
     this.#contents.add(item, content, now(), block)
@@ -199,6 +200,7 @@ export class Gossip {
     return this.#feed({ kind: 'held', item, awaitsSweep }).filter(({ kind }) => kind === 'offer').length
   }
 
+  /** Passes an event to the infection table, carries out the effects, and returns them. */
   #feed(event: InfectionEvent): InfectionEffect[] {
     const effects = this.#table.step(event, this.#init.now())
     for (const effect of effects) this.#run(effect)

@@ -1,4 +1,5 @@
-// Keep-alive of all peers: finds dead links and peers that stopped reading.
+// Pings all peers of the casper stack, and finds dead links and peers that have stopped reading. A *tick* is one round
+// of pings.
 import { required } from '../../../foundation/required.ts'
 import type { PeerId } from '../../port/stack.ts'
 import { DEAD_AFTER_TICKS, smoothedLatency, TickWatch } from '../keep-alive.ts'
@@ -9,6 +10,9 @@ const STUCK_AFTER_TICKS = 20
 /** The most pings that a peer may send between two ticks. */
 const MAX_PINGS_PER_TICK = 32
 
+/**
+ * The state of one peer's heartbeat. `pings` counts its pings in this tick. `nonce` and `sentAt` are of our last ping.
+ */
 interface Pulse {
   silentTicks: number
   stuckTicks: number

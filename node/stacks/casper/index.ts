@@ -1,5 +1,6 @@
-// The casper stack: one-way connections over mutual TLS to every other node. Votes are broadcast, everything else is
-// gossiped by infection.
+// The casper stack, modelled on casper-node: one-way connections over mutual TLS to every other node. A peer is
+// *symmetric*, and counts as connected, once both directions are open. Votes are broadcast, and everything else is
+// gossiped by *infection*: a node offers an item until a few peers have taken it as new (gossip/infection.ts).
 
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
