@@ -43,6 +43,7 @@ export class MessageRates<Kind extends string> {
     return false
   }
 
+  /** Adds a dropped message to the peer's excess, and calls `onFlood` when a report is due. */
   #exceeded(peer: PeerId, bursts: number, now: number): void {
     const past = this.#excesses.get(peer) ?? { reportedAt: Number.NEGATIVE_INFINITY, bursts: 0 }
     past.bursts += bursts

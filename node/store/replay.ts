@@ -13,8 +13,8 @@ import {
 import type { Store } from './store.ts'
 
 /**
- * Computes the states that lead to a block from stored bodies. Returns the first block that is missing or breaks
- * a rule.
+ * Computes the states that lead to a block from stored bodies. Returns undefined on success, and otherwise the first
+ * block that is missing or breaks a rule.
  */
 export async function replayTo(chain: Chain, store: Store, hash: Hash): Promise<Hash | undefined> {
   for (const missing of chain.missingStates(hash)) {
@@ -67,8 +67,8 @@ export async function revertedWith(store: Store, hash: Hash, domain: Uint8Array)
 }
 
 /**
- * Reads what a block executed. Returns undefined when a body is missing, or it `merges` and was never on the
- * main chain.
+ * Reads from the store the transactions that a block executed. `merges` says that the block may have merged side
+ * blocks, as in a DAG. Returns undefined if a body is missing, or if such a block was never on the main chain.
  */
 export async function storedExecutions(
   store: Store,

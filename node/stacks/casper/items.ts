@@ -1,4 +1,5 @@
-// Names and contents of gossiped items.
+// Names and stores the *items* that the casper stack gossips: blocks, transactions, votes and addresses. In memory an
+// item's id is `KIND/HASH`. On the wire its name is the code of its kind and the bytes of its hash.
 import { createHash } from 'node:crypto'
 import { toHex } from '../../chain/index.ts'
 import type { Millis } from '../../chain/types.ts'

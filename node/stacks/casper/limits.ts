@@ -1,5 +1,6 @@
 // Limits of this stack on what one peer can make the node store, in addition to those of every
 // stack (node/stacks/limits.ts).
+// A *lane* is one of the queues, by priority, in which messages wait to be sent to a peer (gossip/outbox.ts).
 import type { Lane, LaneLimits } from '../../gossip/outbox.ts'
 import { controlRate, messageRates, methodLimits, strayRate, topicLimits } from '../limits.ts'
 

@@ -1,4 +1,5 @@
-// The connected peers. A node that dials us is dialled back, and is a peer once each side has its own connection.
+// The connected peers of the casper stack. Its connections carry messages one way only, so a node that dials us is
+// dialled back. A peer is *symmetric*, and counts as connected, once each side has opened its own connection.
 
 import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
@@ -174,6 +175,7 @@ export class Peers {
     this.#open({ id, addresses: [place] }, AbortSignal.timeout(DIAL_BACK_TIMEOUT_MS)).catch(() => undefined)
   }
 
+  /** Registers a new connection. It reports the peer if both directions are now open, and otherwise dials back. */
   #opened(direction: 'incoming' | 'outgoing', introduced: IdentifiedConnection): void {
     const { peer: id, channel } = introduced
     const before = this.#entries.get(id)
@@ -231,6 +233,7 @@ export class Peers {
     return ofHost >= limits.perHost && !isShared(host) ? 'too many peers from one host' : undefined
   }
 
+  /** Drops a peer whose connection has closed, and reports it if invalid bytes were the reason. */
   #closed(peer: Peer, reason: Error): void {
     if (this.#entries.get(peer.id) !== peer) return
     if (reason instanceof PieceError) this.#init.onOffence(peer.id, `${reason.code}-frame`)

@@ -1,5 +1,6 @@
-// Splits messages into pieces, so that a vote does not have to wait for the block before it. A piece consists of its
-// lane and whether it is the message's last (1 byte), its length (2 bytes, big endian) and the payload. All but the
+// Splits messages into pieces, so that a vote does not have to wait for the block before it. Each message belongs to a
+// *lane*, which is a queue with its own priority, and the pieces of different lanes may alternate. A piece consists of
+// its lane and whether it is the message's last (1 byte), its length (2 bytes, big endian) and the payload. All but the
 // last are full, so that a peer cannot split one message into many small pieces.
 import { required } from '../../../foundation/required.ts'
 import { DecodeError } from '../../chain/index.ts'
@@ -92,6 +93,7 @@ export class Joiner {
     return messages
   }
 
+  /** Checks a piece's header, and returns the unfinished message of its lane. @throws PieceError */
   #admit(lane: Lane | undefined, length: number, last: boolean): Assembly {
     if (lane === undefined) throw new PieceError('malformed', 'a piece with an unknown lane')
     if (length > PIECE_BYTES || (!last && length < PIECE_BYTES))

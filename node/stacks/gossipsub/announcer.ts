@@ -1,6 +1,7 @@
-// Announces each block (IHAVE) to all peers outside the mesh, one hop after the mesh got it. The library announces only
-// at its heartbeat and to a sample, so a node whose mesh falls silent would get blocks late until scores have replaced
-// that mesh. Each peer hears of a block once instead of at three heartbeats, which pays for the wider audience.
+// Announces each block (IHAVE) to all peers outside the gossipsub mesh, one hop after the mesh got it. The library
+// announces only at its heartbeat and to a sample, so a node whose mesh falls silent would get blocks late until scores
+// have replaced that mesh. Each peer hears of a block once instead of at three heartbeats, which offsets the traffic to
+// the additional peers.
 import { MIN_COMPACT_BLOCK_BYTES } from '../../../api/testnet/stacks.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { announceDelayMs } from '../../gossip/announce-delay.ts'
@@ -38,6 +39,7 @@ export class BlockAnnouncer {
     }
   }
 
+  /** Notes that the peer has the block with this message id, so that it gets no announcement. */
   holds(peer: PeerId, id: string): void {
     this.#informed.get(id)?.add(peer)
   }

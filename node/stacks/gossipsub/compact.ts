@@ -1,5 +1,6 @@
-// Compact relay below the router. Its messages travel on the gossip stream, under a topic that has no mesh and is never
-// forwarded; a peer asks for compact blocks by subscribing to it.
+// Adds compact block relay (BIP 152, gossip/compact/) below the gossipsub router, which sees only whole blocks. The
+// relay's messages travel on the gossip stream, under a topic that has no mesh and is never forwarded. A peer asks for
+// compact blocks by subscribing to that topic.
 import type { RPC } from '@libp2p/gossipsub/message'
 import { CompactRelay, type CompactRelayInit } from '../../gossip/compact/relay.ts'
 import type { BlockForm, PeerId } from '../../port/stack.ts'

@@ -33,7 +33,10 @@ export class ConnectionTable {
     this.#events = events
   }
 
-  /** Whether to accept a connection, which may be the peer's second. Both ends come to the same result. */
+  /**
+   * Tells whether to accept a new connection to the peer. If it replaces an open one, that one is aborted. Both ends
+   * keep the same connection.
+   */
   admits(peer: PeerId, direction: 'inbound' | 'outbound'): boolean {
     const existing = this.#entries.get(peer)
     if (existing === undefined || existing.connection.status !== 'open') return true
@@ -106,6 +109,7 @@ export class ConnectionTable {
     return [...this.#entries].map(([id, entry]) => info(id, entry))
   }
 
+  /** Counts the inbound connections, or only those from `host`. */
   inbound(host?: string): number {
     let count = 0
     for (const entry of this.#entries.values()) {

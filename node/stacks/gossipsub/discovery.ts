@@ -65,11 +65,11 @@ export class Discovery {
   #tick(): void {
     const { connections, dht, exchange } = this.#init
     if (connections.size === 0) return
-    if (dht !== null) this.#run('dht', signal => this.#walk(dht, signal))
-    if (exchange !== null) this.#run('exchange', signal => this.#exchange(exchange, signal))
+    if (dht !== null) this.#searchIfDue('dht', signal => this.#walk(dht, signal))
+    if (exchange !== null) this.#searchIfDue('exchange', signal => this.#exchange(exchange, signal))
   }
 
-  #run(search: Search, work: (signal: AbortSignal) => Promise<void>): void {
+  #searchIfDue(search: Search, work: (signal: AbortSignal) => Promise<void>): void {
     const { connections, wanted, now, rng } = this.#init
     if (this.#running.has(search) || !this.#paces[search].due(now(), connections.size < wanted, rng)) return
     this.#running.add(search)

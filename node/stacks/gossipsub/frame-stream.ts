@@ -106,6 +106,7 @@ export class FrameStream {
     this.#wake?.()
   }
 
+  /** Resolves when more bytes have arrived or the stream has ended. Rejects when the signal aborts. */
   async #woken(signal: AbortSignal): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     const onAbort = () => reject(signal.reason)

@@ -3,6 +3,7 @@
 // The dialler opens one stream and sends `ping`; the other end answers `pong`; the dialler acknowledges, so both can
 // measure. Foreign clients may not know this protocol: a silent dialler also receives a ping of Yamux, which every
 // client answers.
+// Each of the three messages is a *beat*. A *tick* is one round of checks, every `PING_INTERVAL_MS`.
 import type { Connection, Libp2p, Stream } from '@libp2p/interface'
 import { concatBytes } from '@noble/hashes/utils.js'
 import type { PeerId } from '../../port/stack.ts'
@@ -25,6 +26,7 @@ const PING = 0
 const PONG = 1
 const ACK = 2
 
+/** The keep-alive state of one connection. */
 interface Pulse {
   readonly connection: Connection
   /** The reads since the last tick. */
@@ -63,7 +65,7 @@ export class Liveness {
 
   async start(): Promise<void> {
     const { libp2p, protocol } = this.#init
-    await libp2p.handle(protocol, (stream, connection) => this.#listen(stream, this.#pulse(connection)), {
+    await libp2p.handle(protocol, (stream, connection) => this.#listen(stream, this.#pulseOf(connection)), {
       maxInboundStreams: 2,
       maxOutboundStreams: 2,
     })
@@ -77,10 +79,10 @@ export class Liveness {
 
   /** Watches a new connection and sends the first ping. */
   opened(connection: Connection): void {
-    this.#beat(this.#pulse(connection))
+    this.#sendPing(this.#pulseOf(connection))
   }
 
-  #pulse(connection: Connection): Pulse {
+  #pulseOf(connection: Connection): Pulse {
     const known = this.#pulses.get(connection.id)
     if (known !== undefined) return known
     const pulse: Pulse = {
@@ -107,19 +109,19 @@ export class Liveness {
       else pulse.silentTicks++
       const isBusy = pulse.reads >= BUSY_READS
       pulse.reads = 0
-      if (pulse.silentTicks >= DEAD_AFTER_TICKS) this.#dead(pulse)
+      if (pulse.silentTicks >= DEAD_AFTER_TICKS) this.#abortDeadLink(pulse)
       else if (isBusy && pulse.skippablePings > 0) pulse.skippablePings--
-      else this.#beat(pulse)
+      else this.#sendPing(pulse)
     }
   }
 
-  #dead(pulse: Pulse): void {
+  #abortDeadLink(pulse: Pulse): void {
     const peer = pulse.connection.remotePeer.toString()
     if (this.#init.connections.get(peer) === pulse.connection) this.#init.connections.abort(peer, 'dead link')
     else pulse.connection.abort(new Error('dead link'))
   }
 
-  #beat(pulse: Pulse): void {
+  #sendPing(pulse: Pulse): void {
     const { connection } = pulse
     if (connection.status !== 'open') return
     if (connection.direction === 'inbound') {
@@ -142,6 +144,7 @@ export class Liveness {
       })
   }
 
+  /** Reads the beats on a ping stream, and aborts the stream if the peer sends too many. */
   #listen(stream: Stream, pulse: Pulse): void {
     pulse.stream = stream
     let rest: Uint8Array = new Uint8Array(0)
@@ -172,6 +175,7 @@ export class Liveness {
     stream.addEventListener('remoteCloseWrite', () => stream.abort(new Error('ping stream closed')))
   }
 
+  /** Answers a ping. For a pong or an acknowledgement, it measures the round trip. */
   #onBeat(pulse: Pulse, kind: number, sequence: number): void {
     if (kind === PING) {
       pulse.sequence = sequence

@@ -1,4 +1,5 @@
-// The gossipsub router: topics, validation of messages, and the mesh.
+// Configures libp2p's gossipsub for this chain, and wraps its router: it subscribes to the topics, publishes, lets the
+// node validate each message before it is forwarded, and reports changes of the mesh.
 import { createHash } from 'node:crypto'
 import { gossipsub, type Message, TopicValidatorResult } from '@libp2p/gossipsub'
 import type { Connection } from '@libp2p/interface'

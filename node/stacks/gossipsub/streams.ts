@@ -1,6 +1,6 @@
-// Opens our gossip stream on every connection. The library stores streams by peer: it kept a stream that had closed
-// while it was being opened, and opened none on the connection that replaced the first. Nodes that dialled each other
-// simultaneously then stayed connected without gossip.
+// Opens our gossip stream on every connection, in place of the library's own code. The library stores streams by peer:
+// it keeps a stream that closed while it was being opened, and opens none on the connection that replaces the first.
+// Nodes that dial each other simultaneously would then stay connected without gossip.
 import type { RPC } from '@libp2p/gossipsub/message'
 import type { Connection, PeerId as Libp2pPeerId, Stream } from '@libp2p/interface'
 import type { PeerId } from '../../port/stack.ts'

@@ -1,4 +1,5 @@
-// Fetches the blocks that peers announce: each from one peer at a time, then from the next that announced it.
+// Fetches the blocks that peers announce: each from one peer at a time, then from the next that announced it. A *pass*
+// is one attempt to fetch one block from one peer. *Range sync* is the catch-up over a long gap (range-sync.ts).
 import { type Hash, headerOfBlock } from '../../chain/index.ts'
 import { Offers } from '../../gossip/offers.ts'
 import type { PeerId, StackEvents } from '../../port/stack.ts'
@@ -56,28 +57,29 @@ export class Announcements {
       if (isNew) this.#toRelay.add(hash)
       for (const due of fetch) this.#due.push({ hash: due, peer })
     }
-    this.#run()
+    this.#startDuePasses()
   }
 
   /** Continues with the blocks that waited for the end of range sync, or of the download of a snapshot. */
   resume(): void {
     for (const [hash, peer] of this.#postponed) this.#due.push({ hash, peer })
     this.#postponed.clear()
-    this.#run()
+    this.#startDuePasses()
   }
 
-  #run(): void {
+  #startDuePasses(): void {
     while (this.#passes < MAX_PASSES && !this.#init.signal.aborted) {
       const next = this.#due.shift()
       if (next === undefined) return
       this.#passes++
       void this.#pass(next.hash, next.peer).finally(() => {
         this.#passes--
-        this.#run()
+        this.#startDuePasses()
       })
     }
   }
 
+  /** Tries to fetch the block from this peer. If that fails, it queues the next peer that has announced the block. */
   async #pass(hash: Hash, peer: PeerId): Promise<void> {
     const link = this.#init.links.get(peer)
     let done = false

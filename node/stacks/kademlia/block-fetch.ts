@@ -59,7 +59,7 @@ export class BlockFetch {
   }
 
   async #whole(link: PeerLink, hash: Hash, signal: AbortSignal): Promise<Uint8Array> {
-    const block = await this.#item(link, hash, false, signal)
+    const block = await this.#download(link, hash, false, signal)
     const header = decoded(() => headerOfBlock(block))
     if (blockHash(header.message) !== hash) throw new CallFailed('malformed', 'the peer sent another block')
     return block
@@ -67,7 +67,7 @@ export class BlockFetch {
 
   /** Fetches the block without its deploys. Returns undefined if it cannot be assembled from our pool. */
   async #withPool(link: PeerLink, hash: Hash, signal: AbortSignal): Promise<Uint8Array | undefined> {
-    const stripped = await this.#item(link, hash, true, signal)
+    const stripped = await this.#download(link, hash, true, signal)
     const { header: encoded, deployHashes, youngDeploys } = decoded(() => blockWithoutDeploys.deserialize(stripped))
     const header = decoded(() => decodeHeader(encoded))
     if (blockHash(header.message) !== hash) throw new CallFailed('malformed', 'the peer sent another block')
@@ -89,7 +89,8 @@ export class BlockFetch {
     return !!block && equalBytes(bodyRoot(block.transactions, this.#domain), block.header.message.bodyRoot)
   }
 
-  async #item(link: PeerLink, hash: Hash, excludeDeployBodies: boolean, signal: AbortSignal): Promise<Buffer> {
+  /** Requests the block in chunks, with or without its deploys, and returns the joined bytes. */
+  async #download(link: PeerLink, hash: Hash, excludeDeployBodies: boolean, signal: AbortSignal): Promise<Buffer> {
     const request = { sender: this.#init.sender, blockHash: Buffer.from(hash, 'hex'), excludeDeployBodies, ...chunking }
     const chunks = link.channel.stream(gossipService.GetBlockChunked, request, this.#options(signal))
     let block: Buffer | undefined
@@ -101,6 +102,10 @@ export class BlockFetch {
     return block
   }
 
+  /**
+   * Collects a block's deploys from our pool, from `young`, which are recent ones that the peer sent along, and by
+   * request. Returns undefined if too many are missing or the peer lacks one.
+   */
   async #deploys(
     link: PeerLink,
     block: Hash,
@@ -144,6 +149,7 @@ export function fetchDeploys(
   return itemsOf(ungrouped(channel.stream(gossipService.StreamDeploysChunked, request, call)), maxBytes)
 }
 
+/** Runs a decoder on a peer's bytes, and turns its error into CallFailed. */
 function decoded<Value>(decode: () => Value): Value {
   try {
     return decode()

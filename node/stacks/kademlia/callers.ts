@@ -1,4 +1,5 @@
-// Inbound connections. Before a caller has identified itself with a Ping, all its other calls are refused.
+// Tracks the *callers*, which are the inbound gRPC connections of the kademlia stack. Until a caller has identified
+// itself with a Ping, all its other calls are refused.
 import type { TLSSocket } from 'node:tls'
 import { status } from '@grpc/grpc-js'
 import { MAX_PENDING_INBOUND } from '../../../runtime/wire/handshakes.ts'

@@ -1,5 +1,6 @@
-// Sends items in chunks: a header with the item's length, then exactly that much data. The receiver knows the length
-// before the first byte, and stops at the first byte beyond it. Source: CasperLabs' specification.
+// Sends an item, which is an encoded block or transaction, in chunks: a header with the item's length, then exactly
+// that much data. The receiver knows the length before the first byte, and stops at the first byte beyond it. Source:
+// CasperLabs' specification.
 import type { Chunk, ChunkHeader, ChunkOptions, Chunks } from './protocol/services.ts'
 import { CallFailed } from './rpc/call-failed.ts'
 import { compress, decompress } from './zstd.ts'
@@ -22,6 +23,7 @@ export async function* chunksOf(item: Uint8Array, options: ChunkOptions): AsyncG
   for (let at = size; at < content.length; at += size) yield { header: null, data: content.subarray(at, at + size) }
 }
 
+/** Returns the item with its header. It is compressed if the receiver accepts zstd and that makes it shorter. */
 async function packed(item: Uint8Array, accepted: readonly string[]) {
   const plain = Buffer.from(item.buffer, item.byteOffset, item.byteLength)
   const originalContentLength = plain.length

@@ -1,5 +1,6 @@
-// Finds the blocks between a peer's block and our DAG: runs SyncDAG (node/sync/dag/sync-dag.ts) over a link.
-// Source: CasperLabs' specification, "Syncing the DAG".
+// Finds the missing blocks between a peer's block and the blocks that we have. It runs the SyncDAG algorithm
+// (node/sync/dag/sync-dag.ts), which requests the block's ancestors until they reach known blocks. A *summary* is a
+// block's signed header. Source: CasperLabs' specification, "Syncing the DAG".
 import type { Hash } from '../../chain/index.ts'
 import type { StackEvents } from '../../port/stack.ts'
 import { MAX_TARGETS, SyncDag, type SyncDagEffect, type SyncDagFault } from '../../sync/dag/sync-dag.ts'
@@ -15,6 +16,7 @@ import type { HeaderSummary } from './summaries.ts'
  */
 const MAX_KNOWN = 32
 
+/** The offence for which a peer is reported when SyncDAG fails in this way. Other faults are not the peer's. */
 const offences: Partial<Record<SyncDagFault, SyncOffence>> = {
   unreachable: 'sync-unlinked-headers',
   repeated: 'sync-unlinked-headers',
@@ -77,6 +79,7 @@ export class Connector {
     return []
   }
 
+  /** Creates one run of SyncDAG, which searches backwards from the target. */
   #passTo(target: Hash): SyncDag<HeaderSummary> {
     const { stackView, downloader, producerCount } = this.#init
     const finalized = stackView.finalized()

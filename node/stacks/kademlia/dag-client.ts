@@ -1,4 +1,5 @@
-// Requests for block summaries: a peer's tips, the ancestors of a block, a range of heights.
+// Requests block summaries, which are signed headers, from a peer: its tips, the ancestors of a block, or a range of
+// heights. dag-server.ts answers.
 import { status } from '@grpc/grpc-js'
 import type { Hash } from '../../chain/index.ts'
 import type { PeerId, StackEvents } from '../../port/stack.ts'

@@ -1,4 +1,5 @@
-// Serves what peers need to sync: block summaries, blocks and deploys (transactions).
+// Serves what peers need to sync: block summaries (signed headers), blocks and deploys (transactions). A node that
+// started from a snapshot has only the blocks above a height, which is its *base*.
 import { status } from '@grpc/grpc-js'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import {
@@ -112,6 +113,9 @@ export class DagServer {
     return stripped
   }
 
+  /**
+   * Encodes a block with the ids of its deploys in place of them. Only the deploys that peers may lack are included.
+   */
   async #strip(hash: Hash): Promise<Buffer | undefined> {
     const bytes = await this.#stackView.block(hash)
     if (bytes === undefined) {

@@ -72,6 +72,7 @@ export class Deploys {
     return settledAt !== undefined && this.#init.now() - settledAt < YOUNG_MS
   }
 
+  /** Fetches announced deploys, asks other announcers for those that did not come, and relays the accepted ones. */
   async #fetch(peer: PeerId, hashes: readonly Hash[]): Promise<void> {
     const deploys = await this.#download(peer, hashes)
     const found = new Set(deploys.map(signed => transactionId(signed, this.#domain)))
@@ -104,6 +105,7 @@ export class Deploys {
     return deploys
   }
 
+  /** Announces the deploys to neighbours that are not known to have them. Resolves to how many called them new. */
   #relay(hashes: readonly Hash[]): Promise<number> {
     const holders = this.#offers.settle(hashes, this.#init.now())
     const deployHashes = hashes.map(hash => Buffer.from(hash, 'hex'))

@@ -1,6 +1,7 @@
 // Finds nodes by lookups, as CasperLabs does: for our own id at every new peer, which finds our neighbours, and for
 // artificial keys in ranges where the table has few nodes. The node decides which to dial; the table contains only
 // connected nodes.
+// A peer is *linked* when it is connected in both directions (peer-links.ts).
 
 import { type Rng, sample } from '../../../foundation/math/random.ts'
 import { required } from '../../../foundation/required.ts'
@@ -55,6 +56,7 @@ export class Discovery {
     clearInterval(this.#timer)
   }
 
+  /** Adds a new peer to the table, and asks it for the nodes nearest to our own id. */
   linked(link: PeerLink): void {
     const challenge = this.#table.seen(link.contact)
     if (challenge !== undefined) void this.#settle(challenge)

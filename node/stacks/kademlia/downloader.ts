@@ -1,4 +1,6 @@
-// Runs node/sync/dag/downloads.ts over the links: fetches blocks, has the node import them, and relays announced ones.
+// Downloads the missing blocks that sync has scheduled. The pure state machine in node/sync/dag/downloads.ts decides
+// which block to fetch from which peer. This class fetches them, has the node import them, and relays announced ones.
+// *Deploys* are transactions.
 
 import { status } from '@grpc/grpc-js'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
@@ -80,6 +82,7 @@ export class Downloader {
     return this.#downloads.get(hash)
   }
 
+  /** Schedules these blocks, which the peers in `from` have. Those in `relay` are announced to others once imported. */
   schedule(summaries: readonly BlockSummary[], from: readonly PeerId[], relay: ReadonlySet<Hash>): void {
     this.#feed({ kind: 'schedule', summaries, from, relay })
   }
@@ -88,6 +91,7 @@ export class Downloader {
     this.#feed({ kind: 'gone', peer })
   }
 
+  /** Passes an event to the state machine, and carries out its effects. */
   #feed(event: DownloadEvent): void {
     const { now, rng } = this.#init
     const holders = event.kind === 'judged' ? this.#downloads.sourcesOf(event.hash) : []

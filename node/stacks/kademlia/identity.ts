@@ -1,5 +1,6 @@
 // A node's identity in this network: an id that is the Keccak-256 of its certificate's key and new at every start, and
 // the durable peer id. Source: CasperLabs' specification, "Node Discovery".
+// An *endorsement* is the durable key's signature over the certificate's key, which ties the two together.
 
 import { keccak_256 } from '@noble/hashes/sha3.js'
 import { withNatMark } from '../../../api/configs/nat-address.ts'

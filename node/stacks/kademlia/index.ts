@@ -112,7 +112,7 @@ class KademliaStack implements Stack {
   }
 
   async start(events: StackEvents, stackView: StackView): Promise<void> {
-    const parts = this.#assemble(events, stackView)
+    const parts = this.#createParts(events, stackView)
     const { discovery, downloader, synchronizer, relays } = parts
     this.#parts = parts
     await this.#links.start({
@@ -207,7 +207,7 @@ class KademliaStack implements Stack {
     return relays.spread(hash, holders, ({ channel }) => channel.call(gossipService.NewBlocks, request, newsOptions))
   }
 
-  #assemble(events: StackEvents, nodeView: StackView): Parts {
+  #createParts(events: StackEvents, nodeView: StackView): Parts {
     const stackView = withFreshBlocks(nodeView)
     const { config, genesisHash, now = Date.now, rng = Math.random } = this.#options
     const { network, genesis } = config

@@ -121,6 +121,9 @@ export class PeerLinks {
     return { callee: sender, endorsement }
   }
 
+  /**
+   * Records who the caller is, and dials it back unless it does not listen or we have dialled it. @throws CallRefused
+   */
   async #admit(caller: Caller, contact: Contact): Promise<void> {
     const { peer, port } = contact
     // A peer that connects again has given up its older connections, even if we have not noticed their end.
@@ -170,6 +173,7 @@ export class PeerLinks {
     return dial
   }
 
+  /** Dials the addresses in turn until one gives a link. @throws RequestFailed */
   async #tryAll(
     peer: PeerId,
     addresses: readonly string[],
@@ -191,6 +195,7 @@ export class PeerLinks {
     throw new RequestFailed('closed', failure.message)
   }
 
+  /** Opens our connection to one address, verifies the peer's identity with a Ping, and adds the link. */
   async #open(
     peer: PeerId,
     address: string,
@@ -229,6 +234,7 @@ export class PeerLinks {
     this.#events?.onLinked(link)
   }
 
+  /** Drops the links that are silent or lack the peer's connection to us, and pings the others. */
   #tick(): void {
     const late = this.#ticks.isLate(performance.now())
     for (const [peer, link] of this.#links) {

@@ -1,5 +1,6 @@
-// Syncs a long gap in ranges of heights, from the last final block up: one SyncDAG pass would have to store all of it.
-// Each range is downloaded only if another peer has the same history.
+// Syncs a long gap in ranges of heights, from the last final block up. The usual search backwards from a peer's tip
+// (SyncDAG, connect.ts) would have to keep the headers of the whole gap in memory. A range is not downloaded if other
+// peers answer and none of them has its last block.
 import { pause } from '../../../foundation/async/pause.ts'
 import { type Rng, sample } from '../../../foundation/math/random.ts'
 import type { Hash } from '../../chain/index.ts'
@@ -51,7 +52,8 @@ export class RangeSync {
   }
 
   /**
-   * Resolves when the blocks near the peer's tip are here, or the peer's history leads no further. One run at a time.
+   * Syncs from the peer, whose tip is at the height `tip`. Resolves when the blocks near that tip are here, or the
+   * peer's history leads no further. Do not call it while `isRunning`.
    */
   async run(link: PeerLink, tip: number): Promise<void> {
     this.#target = tip

@@ -1,4 +1,6 @@
-// Runs BlockGossip over the links, and detects peers that do not fetch and relay what they called new.
+// Announces blocks, deploys (transactions) and votes to neighbours, in the order that gossip/block-gossip.ts chooses.
+// Each peer answers whether the item is new to it. This class also reports peers that call blocks new, but neither
+// fetch nor relay them.
 
 import type { Rng } from '../../../foundation/math/random.ts'
 import { required } from '../../../foundation/required.ts'

@@ -1,4 +1,5 @@
-// Serves KademliaService and GossipService. Verifies the sender of each call and limits the rate of each peer.
+// Registers the handlers of the kademlia stack's two gRPC services: KademliaService for discovery, and GossipService
+// for announcements and sync. They verify the sender of each call, and limit the rate of each peer.
 
 import { type MethodDefinition, status } from '@grpc/grpc-js'
 import { required } from '../../../foundation/required.ts'
@@ -62,6 +63,7 @@ export function addServices(server: RpcServer<Caller>, init: ServicesInit): void
     if (!rates.take(kind, peer, cost))
       throw new CallRefused(status.RESOURCE_EXHAUSTED, `too many calls of kind ${kind}`)
   }
+  /** Counts an announcement against the peer's rate, and refuses one with no items or more than `max`. */
   const takeNews = (topic: Topic, peer: PeerId, items: readonly Buffer[], max: number): void => {
     take(topic, peer, Math.max(1, items.length))
     if (items.length === 0 || items.length > max)
@@ -71,6 +73,7 @@ export function addServices(server: RpcServer<Caller>, init: ServicesInit): void
     if (bytes.length !== HASH_BYTES) throw new CallRefused(status.INVALID_ARGUMENT, 'a hash has 32 bytes')
     return toHex(bytes)
   }
+  /** Makes the handler of a call with one answer, which gets the verified sender. The method only gives the types. */
   const unary = <Method extends AnyMethod>(
     _: Method,
     answer: (request: RequestOf<Method>, peer: PeerId) => ResponseOf<Method>,
@@ -78,6 +81,7 @@ export function addServices(server: RpcServer<Caller>, init: ServicesInit): void
     server.unary<RequestOf<Method> & WithSender, ResponseOf<Method>>((request, caller) =>
       answer(request, links.callers.senderOf(request, caller)),
     )
+  /** Like `unary`, for a streamed answer. It also limits the peer's rate of this `kind`, and its open streams. */
   const streaming = <Method extends AnyMethod>(
     _: Method,
     kind: 'question' | 'fetch',

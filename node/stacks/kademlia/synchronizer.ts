@@ -1,5 +1,6 @@
 // Keeps the node's DAG in sync with its peers: requests the tips of every new peer, and of a random one every few
 // seconds, which finds the blocks that gossip missed. Source: CasperLabs' specification, "Syncing the DAG".
+// To *pull* is to request a peer's tips and fetch what is missing below them. A *claim* is the head in a peer's status.
 import { type Rng, sample } from '../../../foundation/math/random.ts'
 import type { Checkpoint, Hash } from '../../chain/index.ts'
 import type { PeerId, StackEvents, SyncProgress } from '../../port/stack.ts'
@@ -84,8 +85,8 @@ export class Synchronizer {
   }
 
   /**
-   * Pulls from a new peer. A shorter branch waits for the regular pull, because after a cut its peer is busy with our
-   * branch.
+   * Pulls from a new peer, but skips tips below our head. After a partition, a peer on a shorter branch is busy
+   * fetching ours, so its branch waits for the regular pull.
    */
   linked(link: PeerLink): void {
     this.#firstPulls.set(link, this.pull(link, { leastHeight: this.#init.stackView.height }))
@@ -145,6 +146,7 @@ export class Synchronizer {
     this.#checking.delete(link)
   }
 
+  /** Tells whether the peer claims a head far above ours, but has no validly signed tip near that height. */
   async #isFalseClaim(height: number, tips: readonly HeaderSummary[]): Promise<boolean> {
     const { stackView } = this.#init
     if (height <= stackView.height + CLAIM_TOLERANCE) return false

@@ -55,15 +55,16 @@ export class Votes {
     if (holders !== null) await this.#relay(vote, [...holders])
   }
 
+  /** Adds the vote to the current batch. Resolves, once that is sent, to the number of peers that called it new. */
   #relay(vote: Buffer, holders: readonly PeerId[]): Promise<number> {
-    const batch = this.#batch ?? this.#open()
+    const batch = this.#batch ?? this.#openBatch()
     batch.votes.push(vote)
     batch.holders = batch.holders?.filter(peer => holders.includes(peer)) ?? [...holders]
     if (batch.votes.length === MAX_VOTES) this.#batch = undefined
     return batch.sent
   }
 
-  #open(): Batch {
+  #openBatch(): Batch {
     const sent = new Promise<number>(resolve => setTimeout(() => resolve(this.#send(batch)), GATHER_MS))
     const batch: Batch = { votes: [], holders: undefined, sent }
     this.#batch = batch

@@ -67,6 +67,7 @@ export class Channel {
     return lost
   }
 
+  /** Moves messages from the outbox to the socket, until it has `MAX_IN_FLIGHT_BYTES` that are not sent yet. */
   #pump(): void {
     while (this.#inFlightBytes < MAX_IN_FLIGHT_BYTES) {
       const parcel = this.#outbox.take()

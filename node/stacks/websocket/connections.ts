@@ -113,11 +113,11 @@ export class Connections {
    */
   checkPeers(): boolean {
     const late = this.#ticks.isLate(performance.now())
-    for (const peer of this.all()) this.#beat(peer, late)
+    for (const peer of this.all()) this.#checkPeer(peer, late)
     return !late
   }
 
-  #beat(peer: Peer, late: boolean): void {
+  #checkPeer(peer: Peer, late: boolean): void {
     const beat = peer.heartbeat.tick(performance.now(), late)
     if (beat === 'dead') this.abort(peer, 'dead link')
     else if (peer.channel.isStalled && !late) this.abort(peer, 'too slow')
@@ -147,6 +147,7 @@ export class Connections {
     return !isShared(host) && connections.filter(other => other.host === host).length >= perHost
   }
 
+  /** Runs the handshakes of a raw connection (introduction.ts), and reports the peer if they fail through its fault. */
   async #introduce(raw: RawConnection, signal: AbortSignal, expected?: PeerId): Promise<PeerId> {
     try {
       return await this.#introductions.introduce(raw, signal, expected)
@@ -157,6 +158,7 @@ export class Connections {
     }
   }
 
+  /** Returns why an identified peer may not connect, or null if it may. */
   #refuses(id: PeerId, { direction, host }: RawConnection): string | null {
     const { self, options } = this.#init
     if (id === self) return 'a node cannot connect to itself'
@@ -168,6 +170,7 @@ export class Connections {
     return 'another connection was made at the same time'
   }
 
+  /** Makes a peer of a connection whose handshakes have succeeded. It replaces an earlier connection to that peer. */
   #opened({ raw, socket, peer: id, version, agreement }: IdentifiedConnection): void {
     const { options, events, onConnected, onText, onControlFrame } = this.#init
     const first = this.#peers.get(id)
@@ -195,7 +198,7 @@ export class Connections {
     socket.on('close', () => this.#ended(peer, 'closed by the peer'))
     onConnected(peer, version)
     // Measures the latency at once: the node chooses between peers by it.
-    this.#beat(peer, false)
+    this.#checkPeer(peer, false)
   }
 
   #ended(peer: Peer, reason: string): void {

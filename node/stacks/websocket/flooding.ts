@@ -35,7 +35,7 @@ export class Flooding {
       repeats: (id, from) => this.#isDuplicate('block', id, from),
       deliver: (id, block, from) => {
         if (!this.#isDuplicate('block', id, from))
-          void this.#judge('block', announcementOf('block', id, block), block, from)
+          void this.#validateAndForward('block', announcementOf('block', id, block), block, from)
       },
       onMisbehaviour: (peer, offence) => init.events.onMisbehaviour(peer, offence),
       after: (delayMs, run) => setTimeout(run, delayMs).unref(),
@@ -79,7 +79,7 @@ export class Flooding {
       const bytes = bytesOf(message.data, this.#maxBytes[topic])
       if (messageId(topic, bytes) !== message.id)
         throw new MessageError('malformed', 'the id does not match the object')
-      void this.#judge(topic, message, bytes, from)
+      void this.#validateAndForward(topic, message, bytes, from)
     }
   }
 
@@ -89,7 +89,7 @@ export class Flooding {
   }
 
   /** Lets the node validate an object, and forwards it if it is accepted. It never rejects. */
-  async #judge(topic: Topic, message: Announcement, bytes: Uint8Array, from: PeerId): Promise<void> {
+  async #validateAndForward(topic: Topic, message: Announcement, bytes: Uint8Array, from: PeerId): Promise<void> {
     const { events, spread } = this.#init
     if (!this.#pending.take(from, bytes.length)) return
     try {

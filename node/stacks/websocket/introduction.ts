@@ -77,6 +77,7 @@ export class Introductions {
     return peer
   }
 
+  /** Exchanges the VERSION messages, and calls `onIntroduced` if both ends agree. Rejects with IntroductionFailed. */
   #exchange(raw: RawConnection, secured: Duplex, socket: WebSocket, peer: PeerId, signal: AbortSignal): Promise<void> {
     const { version, refuses, onIntroduced } = this.#init
     const { promise, resolve, reject } = Promise.withResolvers<void>()

@@ -4,6 +4,7 @@ import { isPoolFilter } from '../../gossip/pool-filter.ts'
 import { type Method, methods } from '../../port/stack.ts'
 import { bytesOf, type Message, MessageError, type MessageOf, textOf } from './messages.ts'
 
+/** A message that carries a request. */
 export type Question = MessageOf<
   'BLOCK_REQUEST' | 'TRANSACTION_REQUEST' | 'MEMPOOL_SYNC' | 'PEER_DISCOVERY' | 'SYNC_REQUEST'
 >
@@ -12,6 +13,7 @@ export type AnswerPart = Omit<MessageOf<'BLOCK_RESPONSE'>, 'type'>
 
 const HASH_DIGITS = 64
 
+/** Builds the message for a request. `request` is the number by which the answer refers to it. */
 export function questionOf(request: number, method: Method, bytes: Uint8Array): Question {
   switch (method) {
     case 'bodies':

@@ -1,4 +1,6 @@
-// A node of the websocket network. It implements the interface of node/port/stack.ts with its own public operations.
+// The websocket stack, in which every node floods JSON messages to all its peers. This class implements the `Stack`
+// interface of node/port/stack.ts. The methods from `startNode` to `announceBlock` are the network's own operations, on
+// which that interface is built.
 import type { PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey } from '@libp2p/peer-id'
 import { sample } from '../../../foundation/math/random.ts'
@@ -132,7 +134,7 @@ export class WebsocketNode implements Stack {
     } else if (isAnnouncement(message)) this.#flooding.receive(message, from)
     else if (message.type === 'COMPACT_RELAY' && this.#options.config.role !== 'light')
       this.#flooding.receiveCompact(message.data, from)
-    else if (this.#rates.take('control', from)) this.#handle(message, peer)
+    else if (this.#rates.take('control', from)) this.#handleControlOrRequest(message, peer)
   }
 
   /**
@@ -291,7 +293,7 @@ export class WebsocketNode implements Stack {
     if (size > 0 && this.#pace.due(this.#now(), eager, this.#rng)) this.discoverPeers().catch(() => undefined)
   }
 
-  #handle(message: Message, peer: Peer): void {
+  #handleControlOrRequest(message: Message, peer: Peer): void {
     switch (message.type) {
       case 'PING':
         peer.send({ type: 'PONG', nonce: message.nonce })
@@ -315,6 +317,7 @@ export class WebsocketNode implements Stack {
     }
   }
 
+  /** Decodes and dispatches a peer's message, but skips a duplicate undecoded. An invalid one ends the connection. */
   #read(peer: Peer, text: Buffer): void {
     const head = headOf(text)
     if (head !== null && this.#flooding.repeats(head.topic, head.id, peer.id)) {
@@ -332,6 +335,7 @@ export class WebsocketNode implements Stack {
     }
   }
 
+  /** Reports the size of a block message to the metrics, and returns the message. */
   #counted(form: BlockForm, parcel: Parcel): Parcel {
     this.#events.onBlockSent?.(form, parcel.text.length)
     return parcel

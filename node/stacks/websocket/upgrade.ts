@@ -56,6 +56,7 @@ function paused(socket: WebSocket): WebSocket {
   return socket
 }
 
+/** Waits for the upgrade. Rejects and destroys the stream if that fails, the stream closes or the signal aborts. */
 async function opened(
   upgraded: Promise<WebSocket>,
   reject: (reason: unknown) => void,

@@ -66,6 +66,7 @@ export class Circuits implements Traversal {
     })
   }
 
+  /** Dials the peer through the relay, and resolves when DCUtR has made the peer dial us, which opens its NAT. */
   async punch(peer: PeerId, relay: PeerId, signal: AbortSignal): Promise<void> {
     const toRelay = this.#libp2p.getConnections().find(each => each.direct && each.remotePeer.toString() === relay)
     if (toRelay === undefined) throw new Error('the relay is not connected')

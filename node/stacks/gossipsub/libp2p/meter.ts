@@ -7,6 +7,7 @@ import type { MessageRates } from '../../rates.ts'
 
 const KIB = 1_024
 
+/** `question` counts new streams and DHT lookups. `control` counts pings, and data in KiB. */
 type Rates = MessageRates<'question' | 'control'>
 type Data = Parameters<Stream['send']>[0]
 

@@ -1,4 +1,5 @@
-// Types and definitions of the services in this folder's proto files.
+// The TypeScript types and gRPC definitions of the kademlia stack's services, whose fields this folder's proto files
+// describe. The names are CasperLabs': a *deploy* is a transaction, a *rank* a height, and a *summary* a signed header.
 import type { MethodDefinition, ServiceDefinition } from '@grpc/grpc-js'
 import { fromJSON } from '@grpc/proto-loader'
 // Generated from the proto files by `npm run generate`.

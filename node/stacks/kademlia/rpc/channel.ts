@@ -45,7 +45,10 @@ export class Channel {
     return !this.#session.closed && !this.#session.destroyed
   }
 
-  /** Whether a message arrived since the last call. A ping may wait long behind a large answer. */
+  /**
+   * Tells whether a message has arrived since the last call. That shows a live link even while a ping waits behind a
+   * large answer.
+   */
   takeReceived(): boolean {
     const received = this.#received
     this.#received = false
