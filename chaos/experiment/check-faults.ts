@@ -40,6 +40,7 @@ export function checkFaults({ spec }: ChaosExperiment): RuleViolation[] {
   return violations
 }
 
+/** Returns the rules that the fault has exactly one action, that this is valid, and that it ends if it must. */
 function actionRules(fault: FaultSpec): FaultRule[] {
   const [type, second] = typesIn(fault)
   if (!type) return [[true, '', `does not say what \`${fault.name}\` does`, `add one of ${faultKinds.join(', ')}`]]
@@ -72,6 +73,7 @@ function actionRules(fault: FaultSpec): FaultRule[] {
   ]
 }
 
+/** Returns the rules for every kind of fault: a unique name, an end within the run, and a consistent `select`. */
 function commonRules(fault: FaultSpec, { faults, duration }: ChaosExperiment['spec']): FaultRule[] {
   const { name, at = '0s', repeat, select } = fault
   const first = faults.findIndex(other => other.name === name)

@@ -15,6 +15,7 @@ import {
   wholePhases,
 } from '../model/limits.ts'
 
+/** The part of an experiment's spec that these checks read. */
 interface Limited {
   readonly limits?: readonly LimitSpec[] | undefined
   readonly faults?: readonly { readonly name: string }[] | undefined
@@ -63,6 +64,7 @@ export function checkLimits({ limits = [], faults = [] }: Limited): RuleViolatio
   })
 }
 
+/** Checks that the limit has a bound, that each bound suits the figure and its unit, and that a run can meet all. */
 function checkBounds(limit: LimitSpec, path: Path): RuleViolation[] {
   const { bounds, unit } = figures[limit.figure]
   const example = `write for example \`${bounds.at(-1)}: ${unit.example}\``

@@ -51,6 +51,7 @@ const failpointFieldsOf: Partial<Record<TriggerEvent, string[]>> = {
   function: ['name', 'during'],
 }
 
+/** Returns the events that allow this field of `when`, quoted for a message. */
 const eventsWith = (field = ''): string[] =>
   Object.entries(failpointFieldsOf).flatMap(([event, fields]) => (fields.includes(field) ? `\`event: ${event}\`` : []))
 
@@ -85,6 +86,7 @@ function whenRules({ at, when }: FaultSpec): FaultRule[] {
   ]
 }
 
+/** Returns the rules that `when.after` names a fault which exists and ends, and that no faults wait in a circle. */
 function afterRules(fault: FaultSpec, faults: readonly FaultSpec[]): FaultRule[] {
   const after = fault.when?.after
   if (after === undefined) return []

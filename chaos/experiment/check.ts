@@ -44,6 +44,7 @@ export function checkNodeCount({ length }: readonly SelectableNode[]): RuleViola
   return { path: ['spec', 'testnet'], message, fix: 'use a smaller one' }
 }
 
+/** Checks one run, which has no `variations` left: the nodes that it names, and each fault's targets and times. */
 function checkRun(
   experiment: ChaosExperiment,
   testnet: string,
@@ -178,6 +179,7 @@ function checkRun(
   return [...violations, ...(violations.length === 0 ? buildClashes(all) : [])]
 }
 
+/** Returns the rules for a fault on a testnet that has attackers, which are nodes that break the protocol. */
 const attackerRules = (compiled: CompiledFault, nodes: readonly SelectableNode[]): FaultRule[] => [
   [
     actsOnLinks(compiled) && !nodes.every(isHonest),

@@ -203,6 +203,7 @@ const fixedFields = [
   'whenBusy',
 ]
 
+/** Checks `spec.variations` itself, and then the run of each combination. */
 function checkMatrix(experiment: ChaosExperiment, variations: Variations): RuleViolation[] {
   const violations = [...checkSeries(experiment), ...checkLimits(experiment.spec)]
   const count = countCombinations(variations)
@@ -230,6 +231,7 @@ function checkMatrix(experiment: ChaosExperiment, variations: Variations): RuleV
   return mergeViolations(experiment, runs)
 }
 
+/** Returns the run with this number, counted from 1, and with the assigned values; or the violations of that run. */
 function runWith(
   { spec, metadata, ...rest }: ChaosExperiment,
   assignments: readonly Assignment[],

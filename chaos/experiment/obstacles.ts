@@ -106,6 +106,7 @@ export function nodesInvolved(need: Ability, compiled: CompiledFault, testnet: T
 const possibleTargets = ({ fault, targets }: CompiledFault, { nodes }: TestnetFacts): string[] =>
   fault.select.pick ? matchingNodes(nodes, fault.select).map(({ name }) => name) : [...targets]
 
+/** Returns a refusal for each ability that the fault needs and that the testnet or one of its targets lacks. */
 function refusalsOfFault(compiled: CompiledFault, run: IntendedRun): SiteRefusal[] {
   const { testnet } = run
   const needs = needsOf(compiled, testnet.nodes.length)

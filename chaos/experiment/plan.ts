@@ -132,7 +132,7 @@ export function planExperiment(
     testnet: testnet.name,
     seed: experiment.seed,
     finality: testnet.finality,
-    faults: asWritten(faults, compiled, testnet),
+    faults: entriesPerWrittenFault(faults, compiled, testnet),
     workload: experiment.workload ? `your program${testnet.load.whyNoSending ? '' : `, and ${load}`}` : load,
     payers: plannedPayers(experiment.faults, testnet),
     ...describeRaisedHeal(experiment, testnet),
@@ -142,7 +142,7 @@ export function planExperiment(
         .filter(({ fault }) => !fault.elsewhere)
         .flatMap(fault => [
           ...startWarnings(fault, compiled, testnet),
-          ...briefWarnings(fault, testnet),
+          ...tooShortWarnings(fault, testnet),
           ...idleWarnings(fault, onSameClock(fault, compiled), testnet),
           ...lagWarnings(fault, experiment),
           // The warnings of a fault's module are about blocks and votes, which services do not have.
@@ -156,6 +156,7 @@ export function planExperiment(
   }
 }
 
+/** Returns the plan's `heal` text if the testnet needs more time than `heal.within` allows, and otherwise no field. */
 function describeRaisedHeal(experiment: Experiment, testnet: TestnetFacts): Pick<ExperimentPlan, 'heal'> {
   const { askedMs = Infinity } = experiment.heal
   const leastMs = healLimitMs(experiment, testnet, 0)
@@ -167,6 +168,7 @@ function describeRaisedHeal(experiment: Experiment, testnet: TestnetFacts): Pick
   }
 }
 
+/** Predicts the times and targets of one fault, and the sides into which the network is split meanwhile. */
 function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): PlannedFault {
   const { from, to } = plannedSpan(fault)
   const { name, action } = fault.fault
@@ -203,7 +205,7 @@ function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testn
 }
 
 /** Returns one entry for each fault of the file, without what only the run can show. */
-function asWritten(
+function entriesPerWrittenFault(
   planned: readonly PlannedFault[],
   compiled: readonly CompiledFault[],
   { nodes }: TestnetFacts,
@@ -331,10 +333,10 @@ const moduleWarnings = (compiled: CompiledFault, outlook: FaultOutlook): Warning
     text ? { fatal: false, fault: compiled.fault.name, text } : [],
   )
 
-/** A fault must last this many rounds of samples to be visible in the figures. */
+/** A fault is visible in the figures only if the runner samples all nodes this many times during it. */
 const FEWEST_ROUNDS = 4
 
-function briefWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts): Warning[] {
+function tooShortWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFacts): Warning[] {
   const { durationMs, name } = fault.fault
   // The supervisor reports a kill or a hold, however short it is.
   const isReported = fault.traits.process === 'kill' || faultTypeOf(fault.fault.action).keepsFailpoint
@@ -516,6 +518,7 @@ function coveredMs(faults: readonly PlannedFault[]): number {
 const mayOutlast = (a: PlannedFault, b: PlannedFault): boolean =>
   a.fromMs === null || b.fromMs === null || (b.toMs !== null && a.fromMs <= b.toMs && b.toMs < (a.toMs ?? Infinity))
 
+/** Warns if the testnet's `ttl` removes it before the run may end. That is fatal if the faults alone take longer. */
 function endWarnings(faultsMs: number, longestMs: number, endsInMs: number | undefined): Warning[] {
   if (endsInMs === undefined || endsInMs >= longestMs) return []
   const fatal = endsInMs <= faultsMs

@@ -95,6 +95,7 @@ export function privilegedPlaces(spec: Partial<ChaosExperiment['spec']>, images:
 
 type Found = readonly [path: Path, value: unknown]
 
+/** Returns the values at a field's path, which is split into its parts. The part `[]` visits each item of a list. */
 function valuesAt(value: unknown, [part, ...rest]: readonly string[], path: Path): Found[] {
   if (value === undefined) return []
   if (part === undefined) return [[path, value]]

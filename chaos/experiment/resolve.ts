@@ -107,6 +107,7 @@ function resolveFaults(all: readonly FaultSpec[]): ExperimentFault[] {
   return all.flatMap(({ name }) => required(byName.get(name), 'fault', name))
 }
 
+/** Resolves a fault of the file into one fault for each repetition, or into a single one without `repeat`. */
 function repetitionsOf(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFault[] {
   const fault = resolveFault(spec, all)
   if (!spec.repeat) return [fault]
@@ -138,6 +139,7 @@ function withEarliestStarts(faults: readonly ExperimentFault[]): ExperimentFault
   return faults.map(fault => ({ ...fault, atMs: startOf(fault) }))
 }
 
+/** Resolves a fault's `when`. If `after` names a repeated fault, the trigger waits for its last repetition. */
 function resolveTrigger(spec: NonNullable<FaultSpec['when']>, all: readonly FaultSpec[]): Trigger {
   const { after, within, delay = '0s', ...awaited } = spec
   const times = all.find(({ name }) => name === after)?.repeat?.times

@@ -16,7 +16,9 @@ const LIMIT = 'spec.limits[]'
 const hasKinds = faultKinds.map(kind => `has(self.${kind})`)
 
 const timeLimits = allFaultTypes.flatMap(({ kind, timeLimit }) => (timeLimit ? [{ kind, ...timeLimit }] : []))
+/** This CEL expression is true if a fault has a `duration`, or a kind with a time limit of its own. */
 const ends = ['duration', ...timeLimits.map(({ kind }) => kind)].map(field => `has(self.${field})`).join(' || ')
+/** This CEL expression gives the longest time that such a fault lasts. */
 const length = `${timeLimits.map(({ kind, inCel }) => `has(self.${kind}) ? ${inCel} : `).join('')}self.duration`
 
 const unchangedFields = Object.keys(experimentSpecSchema.shape)

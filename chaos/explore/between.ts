@@ -1,4 +1,5 @@
-// The faults that a search draws between testnets: on their links, and on the services that use both.
+// Draws the faults of a search that act between testnets: on their links, and on the services that use both, such as a
+// relayer. To *draw* is to choose at random.
 
 import type { SearchKind } from '../../api/results/search.ts'
 import type { Chance } from '../../foundation/math/chance.ts'
@@ -11,7 +12,7 @@ import { inStages, type WrittenFault } from './candidate.ts'
  * A fault lasts a number of block intervals in this range. The longer faults outlast the short timeouts of transfers.
  */
 const LASTS_BLOCKS = [4, 16] as const
-/** A relayer's round takes a few blocks, and a fault should meet each part of it. */
+/** A fault begins after a number of block intervals in this range, so that it can meet each step of a relayer. */
 const BEGINS_BLOCKS = [0, 4] as const
 const MAX_STAGES = 6
 

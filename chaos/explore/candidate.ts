@@ -15,8 +15,8 @@ import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { stopsNodes } from '../model/traits.ts'
 
 /**
- * A Testnet as its file has it. `others` are the further Testnets of the file, and a search draws faults only for the
- * first.
+ * A Testnet as its file has it. `others` are the further Testnets of the file. A search draws faults only for the first
+ * Testnet.
  */
 export type WrittenTestnet = z.input<typeof testnetSchema> & { readonly others?: readonly WrittenTestnet[] }
 export type WrittenExperiment = z.input<typeof experimentSchema>
@@ -87,7 +87,9 @@ export function lastStage(candidate: Candidate): Candidate {
   return stages.length > 1 ? withStages(candidate, stages.slice(-1)) : candidate
 }
 
-/** Returns the run with a candidate that has only the stages which began. */
+/**
+ * Returns the run with a candidate that has only the stages which began. A failure ends a run before the later stages.
+ */
 export function withBegunStages<Run extends { readonly candidate: Candidate; readonly record?: RunRecord }>(
   run: Run,
 ): Run {
@@ -102,7 +104,7 @@ export function withBegunStages<Run extends { readonly candidate: Candidate; rea
     : run
 }
 
-/** Gives a fault that keeps nodes down until the end of the run a duration, in which the chain notices it. */
+/** Gives a fault that would keep nodes down until the end of the run a duration, long enough to be noticed. */
 export const withEnd = (fault: WrittenFault): WrittenFault =>
   stopsNodes(writtenTraits(fault)) ? { ...fault, duration: fault.duration ?? '10s' } : fault
 

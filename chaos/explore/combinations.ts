@@ -1,5 +1,8 @@
 // Chooses the testnet of a run so that each pair of a theme and a variation, and of two variations, occurs early. Most
 // failures that depend on settings need only two of them. Source: Cohen et al., "The AETG System" (IEEE TSE 1997).
+//
+// A *theme* is what a run of the search is about, such as the disk. A *variation* is a setting of the testnet that the
+// search changes, such as the load.
 
 /**
  * The level of each variation with which a testnet was drawn, such as `{ load: 'high' }`. A setting that is left as the

@@ -1,5 +1,8 @@
 // Decides whether a failure is a find. A failure with proof is one immediately, and so is a halt, even of a single node
 // or validator. Any other failure must happen again, and must not happen in a control run without the faults.
+//
+// A *find* is a failure that the search reports. A *finding* is the result of one rule of the verdict. A *form* is a
+// variant of the failed experiment, such as its last stage alone.
 
 import type { Verdict } from '../../api/results/verdict.ts'
 import { hasRotation, isFinalByVotes } from '../../api/testnet/promises.ts'
@@ -125,6 +128,10 @@ export async function confirm(
   return { why: `it failed only 1 of ${forms.length + 1} runs`, failsAnyway: false }
 }
 
+/**
+ * Runs the experiment without its faults. Returns undefined if such a run clears the finding, and otherwise the reason
+ * why the failure is not confirmed.
+ */
 async function doubtFromControl(
   executor: SearchExecutor,
   checked: CheckedCandidate,

@@ -1,5 +1,7 @@
 // The crash points of a client: the distinct calls with which it changes its files. They are learned from the records
 // of runs, and each becomes a stage with a failpoint (ADR 20).
+//
+// A *failpoint* holds the client at such a call until a fault strikes.
 
 import { type CountedCall, failpointText } from '../../api/experiment/failpoints.ts'
 import type { Verdict } from '../../api/results/verdict.ts'
@@ -49,6 +51,7 @@ export const MAX_CRASH_POINTS = 512
 const LEAST_VISITS = 2
 /** A file may be written several times for one block, as with a header and a body. */
 const MAX_OCCURRENCES = 3
+/** The search gives up on a point after this many `misses`, or this many `doubts`. */
 export const MAX_TRIES = 2
 /** A node that was down for this many block intervals has to catch up. */
 const BEHIND_BLOCKS = 5
@@ -65,6 +68,7 @@ const DOWN_MS = 500
  */
 const RARE_BELOW_SHARE = 1 / 8
 
+/** Returns a text that identifies the point, whether the fields come from a `CrashPoint` or from a fault's `when`. */
 const keyOf = ({
   group,
   during,
@@ -80,7 +84,7 @@ export const crashPointText = (point: CrashPoint): string => `${point.group} ${f
 const isUndecided = ({ outcome, misses, doubts }: CrashPoint): boolean =>
   !outcome && misses < MAX_TRIES && doubts < MAX_TRIES
 
-/** Returns stages in which these nodes start, catch up and stop at least twice. */
+/** Returns the stages from which the search learns the points: these nodes start, catch up and stop at least twice. */
 export function learningStages(names: string[], { blockIntervalMs }: TestnetFacts): WrittenFault[][] {
   const down = { name: 'kill-1', duration: tenthsText(BEHIND_BLOCKS * blockIntervalMs), select: { names }, kill: {} }
   const restart = { name: 'restart-1', duration: tenthsText(DOWN_MS), select: { names }, restart: {} }
@@ -194,7 +198,7 @@ function pointsIn(history: RunHistory, node: string, calls: readonly CountedCall
 export const groupsWithoutPoints = (groups: readonly string[], points: readonly CrashPoint[] = []): string[] =>
   groups.filter(name => points.every(({ group }) => group !== name))
 
-/** Adds the points that a run has shown, and notes how those went at which it crashed a node. */
+/** Adds the new points that a run has shown to `points`, and updates the outcome of those that the run has tried. */
 export function noteCrashPoints(points: CrashPoint[], history: RunHistory, verdict: Verdict): void {
   const { record, compiled } = history
   const known = new Set(points.map(keyOf))

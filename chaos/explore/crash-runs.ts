@@ -1,5 +1,6 @@
-// Draws the runs in which the ordinary search crashes nodes at crash points. There are several forms, because what a
-// crash breaks depends on what the other nodes do in that moment.
+// Draws the runs in which the search crashes nodes at *crash points*, which are the writes, syncs and renames of a
+// client (crash-points.ts). What a crash breaks depends on what the other nodes do in that moment, so there are several
+// *forms*, each of which builds one stage around its points.
 
 import type { SearchKind } from '../../api/results/search.ts'
 import type { Chance } from '../../foundation/math/chance.ts'
@@ -41,8 +42,8 @@ const pointAt = (points: readonly CrashPoint[], index: number): CrashPoint =>
   required(points[index], 'crash point', index)
 
 /**
- * Gives each fault its point, after the end of the one before. A node is at a point of its `run` only once it has a
- * new block.
+ * Makes each fault wait for the end of the fault before, and then for its crash point. A point with `during: run`
+ * counts only once the node has a new block.
  */
 const atPoints = ({ points, group, choose }: StageTerms, faults: readonly WrittenFault[]): WrittenFault[] =>
   faults.map((fault, index) => {
@@ -120,8 +121,8 @@ const ahead: CrashForm = {
 }
 
 /**
- * Successive runs take turns between these. The points of a running node come first, because they decide what it has
- * promised to its peers.
+ * Successive runs take turns between these lists of forms. A run has as many `stages` as its time allows, and then the
+ * `closing` ones. The points of a running node come first, because they decide what it has promised to its peers.
  */
 const RUNS: readonly Record<'stages' | 'closing', readonly CrashForm[]>[] = [
   {
@@ -167,6 +168,9 @@ export function crashRun(all: readonly CrashPoint[], { run, turn, unfinished, ki
     others: order.filter(point => !steps.includes(point)),
   }
   const mayLosePower = kinds.includes('powerLoss')
+  /**
+   * Gives the form the next points of its pool, and returns its stage. Returns `[]` if the run cannot have the form.
+   */
   const stageOf = (form: CrashForm): StageDraw | [] => {
     const [count, from] = form.takes
     const pool = pools[from].length > 0 ? pools[from] : form === alone ? steps : []

@@ -1,5 +1,8 @@
 // Draws the faults of one stage. Each stage uses only a random part of the kinds, because some faults hide the bugs
 // that others show: a restart clears what a reorg has left behind. Source: Groce et al., "Swarm Testing" (ISSTA 2012).
+//
+// A *variant* is one way to draw a kind of fault, such as a kill of one node. The faults that it `meets` are drawn
+// together with it.
 
 import type { SearchKind } from '../../api/results/search.ts'
 import { isFinalByVotes } from '../../api/testnet/promises.ts'
@@ -222,6 +225,7 @@ interface Moment {
   readonly ms: number
 }
 
+/** A drawn fault that has got its place in the time of its stage. */
 interface Placed {
   readonly fault: WrittenFault
   readonly traits: FaultTraits
@@ -279,6 +283,7 @@ function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance
 
 const endOfSpan = ({ from, ms }: NonNullable<Placed['span']>): number => from.ms + ms
 
+/** When a fault begins: at a moment, or with `event` that long after the event. */
 type Start = Moment & {
   readonly event?: TriggerEvent
   /** The event counts at these nodes. */
@@ -286,12 +291,14 @@ type Start = Moment & {
   readonly withinMs?: number
 }
 
+/** Returns the moment `gapMs` after the end of the fault, or the start of the stage if there is no fault. */
 function afterEnd(before: Placed | undefined, gapMs: number): Moment {
   if (!before) return { ms: 0 }
   const { span, fault } = before
   return span ? { after: span.from.after, ms: endOfSpan(span) + gapMs } : { after: fault.name, ms: gapMs }
 }
 
+/** Draws when a fault begins, relative to the fault `before`. Only with `mayWait` can it wait for an event. */
 function drawStart(traits: FaultTraits, before: Placed | undefined, choose: FaultChoices, mayWait: boolean): Start {
   const { chance } = choose
   const { overlapShare, longestGap, eventWithin } = paceOf(choose.space)
@@ -332,6 +339,7 @@ function recoveryEvents({ traits, nodes, fault }: Placed, { space, present }: Fa
   return [produces && space.testnet.finality !== 'instant' && traits.mayFork ? 'reorged' : 'syncing']
 }
 
+/** Writes the drawn fault as an experiment has it, with its start and its repetitions. */
 function place(
   name: string,
   traits: FaultTraits,

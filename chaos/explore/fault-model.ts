@@ -54,7 +54,7 @@ export function whyBeyondFaultModel(
       changes.length > 0 ? [before, ...changes.map(change => testnetAfter(before, [change])), after] : [before]
     const why = sets
       .values()
-      .map(each => whyBeyond(stage, gone.union(jailed), each, storage))
+      .map(each => whyStageIsBeyond(stage, gone.union(jailed), each, storage))
       .find(Boolean)
     if (why) return why
     before = after
@@ -64,7 +64,11 @@ export function whyBeyondFaultModel(
   return undefined
 }
 
-function whyBeyond(
+/**
+ * Returns why the chain need not survive the faults of one stage, or undefined if it must. `gone` names the validators
+ * that the chain may have removed or jailed by then.
+ */
+function whyStageIsBeyond(
   faults: readonly CompiledFault[],
   gone: ReadonlySet<string>,
   testnet: TestnetFacts,
@@ -133,6 +137,7 @@ function whyBlocksMayLack(
     : undefined
 }
 
+/** Returns the message that the chain cannot go on without the faulty nodes. */
 function whyNotSpared(faulty: ReadonlySet<string>, faults: readonly CompiledFault[], testnet: TestnetFacts): string {
   if (mayForgetBlocks(testnet) && faults.some(({ traits }) => endsProcess(traits)))
     return `its nodes may lose their blocks when they stop (\`promises.survivesCrash: ${testnet.survivesCrash}\`), and too few would keep running`
@@ -195,12 +200,14 @@ function possibleSpan(compiled: CompiledFault): TimeSpan {
 
 const overlap = (a: TimeSpan, b: TimeSpan): boolean => a.from <= b.to && b.from <= a.to
 
+/** Returns whether the other fault may be in force during the wipe, or in the calm time that must surround it. */
 function isNearWipe(other: CompiledFault, wipe: CompiledFault, { blockIntervalMs }: TestnetFacts): boolean {
   const { from, to } = plannedSpan(wipe)
   const afterMs = actsOnLinks(other) ? AFTER_WIPE_BLOCKS * blockIntervalMs : 0
   return overlap(possibleSpan(other), { from: from - BEFORE_WIPE_BLOCKS * blockIntervalMs, to: to + afterMs })
 }
 
+/** Returns why the chain need not survive these faults that last until the end of the run, or undefined if it must. */
 function whyNotStoppedForGood(
   lasting: readonly CompiledFault[],
   testnet: TestnetFacts,

@@ -1,5 +1,7 @@
 // Decides which runs of a search are about functions, about generated transactions, or about the life of the chain. The
 // remaining, ordinary runs are numbered separately, so they keep their order and what a seed draws for them.
+//
+// A *theme* is what a run is about. The themes of a chain's life are its validators, epochs, releases and time.
 
 import type { LifeThemeName } from '../../api/results/search.ts'
 
@@ -12,8 +14,9 @@ export type PlaceInSearch =
 const ORDINARY_RUNS = 6
 
 /**
- * Returns what the run with this number is. The plain faults come first, then one run of each theme. `hasOrdinary` is
- * false when only the kinds of these themes may be drawn.
+ * Returns the theme of the run with this number, or its number among the ordinary runs. The first run is an ordinary
+ * one, and one run of each theme follows. `hasOrdinary` is false if the search may draw only the faults of these
+ * themes.
  */
 export function placeOfRun(run: number, themes: readonly LifeThemeName[], hasOrdinary = true): PlaceInSearch {
   const lifeRun = (count: number): PlaceInSearch => ({

@@ -173,11 +173,16 @@ export function noteTried(state: SearchState, history: RunHistory, verdict: Verd
   return kinds.length
 }
 
+/** Returns each pair of the kinds of faults in the stage, such as `kill + pause`. */
 function pairsIn(stage: readonly CompiledFault[]): string[] {
   const kinds = [...new Set(stage.map(searchKindOf))].sort()
   return kinds.flatMap((kind, index) => kinds.slice(index + 1).map(other => `${kind} + ${other}`))
 }
 
+/**
+ * Counts the run's gaps, which are the rules that it did not test, and notes which rules it has tested under which
+ * kinds of faults.
+ */
 function noteGaps(state: SearchState, history: RunHistory, { findings, gaps = [] }: Verdict): void {
   // A failure or another doubt may have ended the run before it could test everything.
   if (findings.some(({ id, passed, cause }) => !passed && cause !== 'untested' && id !== 'effect')) return

@@ -1,5 +1,6 @@
-// A smaller copy of a testnet, on which a simulated run costs a fraction. Nearly all failures show on three nodes (Yuan
-// et al., OSDI 2014).
+// Computes a smaller copy of a testnet for the search, because a simulated run on it takes much less time. Nearly all
+// failures show on three nodes (Yuan et al., OSDI 2014).
+
 import { isProducer } from '../../api/testnet/roles.ts'
 import type { WrittenTestnet } from './candidate.ts'
 
@@ -9,8 +10,8 @@ const VALIDATORS = 4
 const LOAD_RATE = 2
 
 /**
- * Returns the values that make the copy, by their fields as a matrix names them. It has none for a testnet that is
- * small already.
+ * Returns the values that make the testnet smaller, keyed as in `spec.variations`, for example `{ 'groups.miner.count':
+ * 4 }`. The result is empty if the testnet is small already or has attackers.
  */
 export function reducedValues({ spec: { groups, load } }: WrittenTestnet): Record<string, number> {
   // An attack depends on the numbers of nodes.

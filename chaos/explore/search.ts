@@ -1,5 +1,8 @@
 // The main loop of the search. It draws experiments, and meanwhile confirms, shrinks and repeats those that have
 // failed. A find is a failure that the search reports. The runs that are not newly drawn are called further runs.
+//
+// A *finding* is the result of one rule of the verdict. A *proof* is a failed finding that shows a bug by itself, such
+// as a crash. A *form* is a variant of a failed experiment, and a *list* is the written list of its transactions.
 
 import type { ThemeName } from '../../api/results/search.ts'
 import { required } from '../../foundation/required.ts'
@@ -41,6 +44,7 @@ const RESERVED_RUNS = 2
 /** After this many refused steps a long list seems to need its length, and the search goes on while it is shrunk. */
 const MAX_URGENT_REFUSALS = 40
 
+/** The state remembers this many testnets on which a run has passed. A failure on one of them needs no control run. */
 const MAX_PASSED_TESTNETS = 8
 
 type DrawnCandidate = CheckedCandidate &
@@ -105,6 +109,7 @@ export async function search(
     !state.finds.some(isUrgent) &&
     (resumed.length > 0 || state.next < plan.runs) &&
     executor.hasTimeToDraw()
+  /** Returns how many further runs may go on in parallel now, given their share of the time so far. */
   const furtherJobs = (): number => {
     if (!executor.hasTimeFor(0)) return 0
     if (!mayDraw()) return executor.jobs()
@@ -276,6 +281,7 @@ function addNewProof(
   addFind(state, { ...symptom, values, ...(parent && { parent }) }, { run, fails: 1, of: 1 }, executor, listener)
 }
 
+/** Adds the failure to the state as a find, and names its folder. That lies inside the folder of a related find. */
 function addFind(
   state: SearchState,
   failure: Pick<Confirmed, 'finding' | 'values' | 'parent'>,

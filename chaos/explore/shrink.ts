@@ -1,6 +1,9 @@
 // Makes a find smaller while the same finding fails, and then measures how often it fails. A step is one
 // simplification, which is refused if the simpler experiment does not fail. A list is the written list of a
 // `transactions` fault.
+//
+// A *find* is a failure that the search reports, and its *form* is the experiment that currently shows it. A *draft* is
+// one transaction or query of a list.
 import { sha256 } from '@noble/hashes/sha2.js'
 import { utf8ToBytes } from '@noble/hashes/utils.js'
 import { type Candidate, type CheckedCandidate, checkedOf, kindsOf, withSeed } from './candidate.ts'
@@ -52,6 +55,7 @@ export async function tryGuesses(executor: SearchExecutor, find: Confirmed): Pro
   }
 }
 
+/** Runs the steps in parallel, and notes the refused ones. Returns the run whose form the find takes, if any. */
 async function trySteps(
   executor: SearchExecutor,
   find: Confirmed,
@@ -126,6 +130,7 @@ const digestOf = (candidate: Candidate): string =>
     .toHex()
     .slice(0, 16)
 
+/** Returns the digests of the forms that were already tried. Only a find with a list keeps them. */
 function formsOf(find: Confirmed): Confirmed['forms'] {
   if (find.clues) find.forms ??= { had: [], refused: [] }
   return find.forms

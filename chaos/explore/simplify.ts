@@ -155,6 +155,7 @@ function without<T extends object>(fields: T, ...names: readonly string[]): T {
 
 type Change = readonly [step: string, simpler: WrittenFault]
 
+/** Yields simpler forms of one fault: fewer repetitions, a simpler action, a fixed start, an end, or fewer options. */
 function* simplerForms(fault: WrittenFault, compiled: CompiledFault): Generator<Change> {
   const { kind, search = {} } = required(typesIn(fault)[0], 'the kind of fault', fault.name)
   const { simpler, extras = [] } = search

@@ -149,6 +149,7 @@ export const shortSilences = {
   },
 } as const satisfies Record<string, Series>
 
+/** The plan of one stage: a situation, and the short faults that come during it. */
 export interface Strain {
   readonly situation: StageSituation
   readonly series: readonly Series[]

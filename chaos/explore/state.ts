@@ -1,5 +1,8 @@
 // The state of a search, which is all that it has done so far. It is plain JSON of a bounded size, from which a later
 // process can continue.
+//
+// A *drawn run* executes a new random experiment, and a *further run* confirms, shrinks or repeats a failure. A *form*
+// is a variant of a failed experiment. A *draft* is one entry in its written *list* of transactions.
 
 import type { VariedValue } from '../../api/experiment/variations.ts'
 import type { Coverage } from '../../api/observing/coverage.ts'
@@ -51,13 +54,14 @@ export interface Confirmed extends UnconfirmedFailure {
   /** Present if a form with a list has failed in one run and not in another. */
   isFlaky?: true
   /**
-   * True if the find has failed again in some form, without which it is not shrunk. It is absent until that was tried.
+   * True if the find has failed again in some form. Only then is it shrunk. It is absent until the search has tried.
    */
   isRepeatable?: boolean
   isShrunk: boolean
   /** The present form has failed in `fails` out `of` its runs. */
   fails: number
   of: number
+  /** The search has met this failure so many times. */
   seen: number
 }
 
@@ -70,6 +74,7 @@ export interface SearchState {
   next: number
   unfinished: number[]
   readonly runs: Record<Result, number>
+  /** This many drawn runs used a smaller copy of the testnet (reduce.ts). */
   reducedRuns: number
   furtherRuns: number
   /** These sum up the time of all drawn runs, and of all further runs. */
@@ -87,7 +92,9 @@ export interface SearchState {
     transactionTypes?: Record<string, boolean>
     restarts: number
     blocks: number
+    /** This is the greatest height that a run has reached. */
     oldestChain: number
+    /** This is the longest time for which one process of a node was seen to run, in seconds. */
     longestLife: number
     readonly operations: Record<string, number>
     readonly assertions: { readonly message: string; isReached: boolean }[]

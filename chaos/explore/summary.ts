@@ -1,4 +1,7 @@
 // Turns the state of a search into its report.
+//
+// A *find* is a failure that the search has confirmed. A *crash point* is a write, sync or rename at which the search
+// crashes a client.
 
 import { stringify } from 'yaml'
 import { summarizeCoverage } from '../../api/observing/coverage.ts'
@@ -186,6 +189,10 @@ function whyNotAllPoints(state: SearchState, groups: readonly string[], survived
   return crashPoints.length > 2 * points.known ? survived : undefined
 }
 
+/**
+ * Returns the result of the search, with its reason. Any find fails it. It passes only if it has met its goals and left
+ * no doubt, and is otherwise inconclusive.
+ */
 function conclude(
   state: SearchState,
   { leastFaults, crashedGroups, kinds, themes = [] }: SearchGoals,

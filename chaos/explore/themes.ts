@@ -145,6 +145,7 @@ export function themeOf(number: number, terms: ThemeTerms): Theme {
   return theme ? { ...theme, needsAllFaults: turn === 0 } : draws.mixed(Math.floor(number / cycle.length))
 }
 
+/** Builds the stages of one run of the search, with a method for each theme. */
 class ThemeDraws {
   readonly #number: number
   readonly #terms: ThemeTerms
@@ -169,8 +170,9 @@ class ThemeDraws {
     return name === 'old chain' ? this.#oldChain(turn) : this.#noRestart(turn)
   }
 
+  /** Each kind of crash gets a stage in its simplest form, on the testnet as the user wrote it. */
   #plain(): Theme | undefined {
-    const stages = this.#plainest(Object.values(crashes), ['damage'])
+    const stages = this.#stagesOfForms(Object.values(crashes), ['damage'])
     return stages.length > 0 ? { name: 'plain', stages, closing: [], isAsWritten: true } : undefined
   }
 
@@ -180,7 +182,7 @@ class ThemeDraws {
    */
   #oldChain(turn: number): Theme {
     const kind = this.#calmKinds.includes('partition') ? 'partition' : this.#chance('wear').pick(this.#calmKinds)
-    const wear: StageDraw[] = Array(WEAR_STAGES).fill(this.#repeated(kind))
+    const wear: StageDraw[] = Array(WEAR_STAGES).fill(this.#repeatingStage(kind))
     const calmBlocks = Math.min(CALM_BLOCKS.most, CALM_BLOCKS.first * 2 ** turn)
     const afterCalm =
       (draw: StageDraw): StageDraw =>
@@ -188,29 +190,31 @@ class ThemeDraws {
         draw(choose, attempt).map(fault => (fault.when ? fault : { ...fault, at: `${choose.blocks(calmBlocks)}ms` }))
     return {
       name: 'old chain',
-      stages: turn === 0 ? [...this.#plainest(Object.values(silences)), ...wear] : [...wear, ...wear].map(afterCalm),
-      closing: this.#plainest([longAbsence, crashes.wipeOne, crashes.powerLossOfAll]),
+      stages:
+        turn === 0 ? [...this.#stagesOfForms(Object.values(silences)), ...wear] : [...wear, ...wear].map(afterCalm),
+      closing: this.#stagesOfForms([longAbsence, crashes.wipeOne, crashes.powerLossOfAll]),
     }
   }
 
+  /** No process ends in the whole run, so that no restart clears what the faults leave behind. */
   #noRestart(turn: number): Theme {
     const planned = Object.values({ ...silences, ...impairments }).map(({ kind }) => kind)
     const others = this.#calmKinds.filter(kind => !planned.includes(kind))
     const usual =
       turn === 0
-        ? this.#plainest(Object.values(impairments), others)
-        : this.#dealt(this.#calmKinds, this.#mixedStages(turn), 0)
+        ? this.#stagesOfForms(Object.values(impairments), others)
+        : this.#stagesFromDeck(this.#calmKinds, this.#mixedStages(turn), 0)
     return {
       name: 'no restart',
-      stages: [...usual, ...this.#strained(everyPair([unevenLinks, slowLinks], shortSilences))],
-      closing: this.#strained(everyPair([lastingBareQuorum], shortSilences)),
+      stages: [...usual, ...this.#stagesUnderStrain(everyPair([unevenLinks, slowLinks], shortSilences))],
+      closing: this.#stagesUnderStrain(everyPair([lastingBareQuorum], shortSilences)),
     }
   }
 
   /** Heights take several rounds, or find no quorum, while nodes crash. */
   #failedRounds(): Theme | undefined {
-    const stages = this.#strained(everyPair([noQuorum, slowLinks, unevenLinks, slowDisks], shortCrashes))
-    const closing = this.#strained(everyPair([lastingBareQuorum], shortCrashes))
+    const stages = this.#stagesUnderStrain(everyPair([noQuorum, slowLinks, unevenLinks, slowDisks], shortCrashes))
+    const closing = this.#stagesUnderStrain(everyPair([lastingBareQuorum], shortCrashes))
     return stages.length > 0 ? { name: 'failed rounds', stages, closing } : undefined
   }
 
@@ -221,10 +225,10 @@ class ThemeDraws {
   #oneValidator(): Theme | undefined {
     const repeated = this.#terms.kinds.filter(kind => Object.values(shortCrashes).some(crash => crash.kind === kind))
     const stages = [
-      ...this.#strained(everyPair([slowDisks], shortCrashes)),
-      ...repeated.map(kind => this.#repeated(kind)),
+      ...this.#stagesUnderStrain(everyPair([slowDisks], shortCrashes)),
+      ...repeated.map(kind => this.#repeatingStage(kind)),
     ]
-    const closing = this.#strained(everyPair([lastingBareQuorum], shortCrashes))
+    const closing = this.#stagesUnderStrain(everyPair([lastingBareQuorum], shortCrashes))
     return stages.length > 0 ? { name: 'one validator', stages, closing, hasOneValidator: true } : undefined
   }
 
@@ -236,17 +240,18 @@ class ThemeDraws {
     const forms = [silences.cutHalf, silences.pauseOne, silences.cutOne, crashes.killOne].map(
       ({ kind, draw }): Variant => ({ kind, draw: choose => ({ ...draw(choose), durationMs }) }),
     )
-    const stages = durationMs > 0 ? this.#plainest(forms) : []
+    const stages = durationMs > 0 ? this.#stagesOfForms(forms) : []
     return stages.length > 0 ? { name: 'timers', stages, closing: [] } : undefined
   }
 
+  /** All stages repeat one kind of fault. Each run of this theme takes the next kind. */
   #oneKind(turn: number): Theme | undefined {
     const { kinds } = this.#terms
     const order = [...new Set([...REPEATED_FIRST.filter(kind => kinds.includes(kind)), ...kinds])]
     const kind = order[turn % order.length]
     if (kind === undefined) return undefined
     const count = REPEATED_STAGES[RESTARTING.includes(kind) ? 'restarts' : 'usual']
-    return { name: 'one kind', stages: Array(count).fill(this.#repeated(kind)), closing: [] }
+    return { name: 'one kind', stages: Array(count).fill(this.#repeatingStage(kind)), closing: [] }
   }
 
   #crashPoints(turn: number): Theme | undefined {
@@ -256,12 +261,13 @@ class ThemeDraws {
     return { name: 'crash points', ...crashRun(crashPoints, terms) }
   }
 
+  /** Each stage combines faults of random kinds. */
   mixed(turn: number): Theme {
     const { kinds, isDeterministic } = this.#terms
-    if (isDeterministic) return { name: 'mixed', stages: [], closing: this.#dealt(kinds, 1, 1) }
+    if (isDeterministic) return { name: 'mixed', stages: [], closing: this.#stagesFromDeck(kinds, 1, 1) }
     const longShare = (turn + 1) % LONG_FAULTS.everyRun === 0 ? LONG_FAULTS.share : 0
-    const [last, ...stages] = this.#dealt(kinds, this.#mixedStages(turn), longShare)
-    const bare = this.#chance('end').is(BARE_QUORUM_SHARE) ? this.#strained([NEEDED_CRASH]) : []
+    const [last, ...stages] = this.#stagesFromDeck(kinds, this.#mixedStages(turn), longShare)
+    const bare = this.#chance('end').is(BARE_QUORUM_SHARE) ? this.#stagesUnderStrain([NEEDED_CRASH]) : []
     return { name: 'mixed', stages, closing: [required(last, 'the last stage of a mixed run'), ...bare] }
   }
 
@@ -273,7 +279,7 @@ class ThemeDraws {
    * Returns stages of one to five faults. The stages of all runs are numbered, so that together they go through
    * the deck.
    */
-  #dealt(kinds: readonly SearchKind[], count: number, longShare: number): StageDraw[] {
+  #stagesFromDeck(kinds: readonly SearchKind[], count: number, longShare: number): StageDraw[] {
     const { seed } = this.#terms
     return Array.from({ length: count }, (_, index): StageDraw => {
       const number = this.#number * (count > 1 ? MIXED_STAGES.most : 1) + index
@@ -283,7 +289,7 @@ class ThemeDraws {
   }
 
   /** Returns a stage for each form whose kinds are allowed, and one with any form for each of the `others`. */
-  #plainest(forms: readonly Variant[], others: readonly SearchKind[] = []): StageDraw[] {
+  #stagesOfForms(forms: readonly Variant[], others: readonly SearchKind[] = []): StageDraw[] {
     const allowed = [...forms, ...others.map(kind => ({ kind, draw: undefined }))].filter(form =>
       isOfKinds(form, this.#terms.kinds),
     )
@@ -296,7 +302,11 @@ class ThemeDraws {
     )
   }
 
-  #repeated(kind: SearchKind): StageDraw {
+  /**
+   * Returns a stage in which a fault of this kind hits the run's victim again and again. After many refused attempts
+   * the fault comes only once.
+   */
+  #repeatingStage(kind: SearchKind): StageDraw {
     return ({ space, chance }, attempt) => {
       if (attempt >= 4 * STRONG_ATTEMPTS) return drawOne({ ...space, isBrief: true }, kind, chance)
       const terms = {
@@ -309,9 +319,10 @@ class ThemeDraws {
   }
 
   /**
-   * Returns a stage for each strain with those of its series that are allowed, if its situation and any of them are.
+   * Returns a stage for each strain, which is a long fault with series of short ones (situations.ts). It leaves out the
+   * kinds that are not allowed, and a strain that then lacks its long fault or all short ones.
    */
-  #strained(strains: readonly Strain[]): StageDraw[] {
+  #stagesUnderStrain(strains: readonly Strain[]): StageDraw[] {
     const isAllowed = ({ kind }: { readonly kind: SearchKind }): boolean => this.#terms.kinds.includes(kind)
     return strains
       .map(({ situation, series }) => ({ situation, series: series.filter(isAllowed) }))
@@ -319,6 +330,7 @@ class ThemeDraws {
       .map(strain => (choose, attempt) => drawStrain(strain, choose, attempt))
   }
 
+  /** Returns the validator that all repeating stages of this run hit. */
   #victim(space: SearchSpace): string {
     return new FaultChoices(this.#chance('victim'), space).validator()
   }

@@ -1,5 +1,8 @@
 // The interface through which a search runs experiments, on real testnets or in the simulator. sdk/explore/ implements
 // it.
+//
+// A *candidate* is a Testnet with an experiment. A *drawn* run executes a new random candidate. A *control run* has no
+// faults, and shows whether a failure needs them.
 
 import type { LogLine } from '../../api/observing/log-line.ts'
 import type { ThreadDump } from '../../api/observing/thread-dump.ts'

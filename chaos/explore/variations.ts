@@ -177,6 +177,10 @@ function withJoinAfterSnapshot(spec: Spec): Spec {
   return { ...spec, groups }
 }
 
+/**
+ * Picks one alternative of the variation, and applies it to the nodes that `nodes` names. For `some` it may split a
+ * group in two. Returns undefined if the variation does not suit the testnet.
+ */
 function drawAlternative(spec: Spec, { oneOf, nodes, since }: Variation, chance: Chance): Change {
   if (since && spec.groups.some(group => isOlder(valueAt(group, ['client', 'version']), since))) return undefined
   const [name, alternative] = chance.pick(Object.entries(oneOf))
@@ -214,6 +218,7 @@ export const withAlternative = (spec: Spec, alternative: Alternative, nodes: Var
 const withChainOf = ({ chain }: Alternative, spec: Spec): Spec =>
   chain === undefined ? spec : { ...spec, ...mergeLayers({ chain: spec.chain }, { chain }) }
 
+/** Returns the group with the fields and the client settings of the alternative. */
 function changedGroup(group: Group, { client, chain: _, ...fields }: Alternative): Group {
   const settings = (written: unknown) => {
     if (typeof written === 'string') return { preset: written }

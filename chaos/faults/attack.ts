@@ -166,6 +166,7 @@ export const talliesOf = ({ record }: Window): AttackTally[] =>
 export const sumOfTallies = (tallies: readonly AttackTally[], field: 'acts' | 'sentBytes' | 'servedBytes'): number =>
   tallies.reduce((sum, tally) => sum + tally[field], 0)
 
+/** Judges the attack. It took effect if every attacker reports the whole time, and each victim was attacked. */
 function attackEffect({ record }: RunHistory, window: Window): FaultEffect {
   const tallies = talliesOf(window)
   const acts = sumOfTallies(tallies, 'acts')

@@ -84,7 +84,7 @@ export const SHORTEST_MS = 2_000
 const QUICKEST_MS = 200
 /** This share of the durations is drawn close to a timer of the nodes. */
 const AROUND_TIMER_SHARE = 0.2
-/** A fault of links must last this many block intervals to be seen. */
+/** A fault on links must last this many block intervals to be seen. */
 const BRIEF_BLOCKS = 3
 
 /** The random choices that variants share. */
@@ -142,6 +142,7 @@ export class FaultChoices {
     )
   }
 
+  /** Picks random validators whose weight together has this size. It picks one even if that has more weight. */
   #validatorsOfSize(size: Exclude<TargetSize, 'one' | 'all'>, among: readonly RunNode[]): string[] {
     const names = shuffled(among, this.chance.rng).map(({ name }) => name)
     if (size === 'most') return names.slice(0, Math.max(1, names.length - 1))
@@ -157,6 +158,7 @@ export class FaultChoices {
     return chosen.length > 0 ? chosen : names.slice(0, 1)
   }
 
+  /** Returns the name of a random validator, or of any node if the testnet has no validators. */
   validator(): string {
     return this.chance.pick(this.#validators).name
   }

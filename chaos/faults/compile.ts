@@ -44,6 +44,7 @@ const traitsOfFault = (
   ...(isImplied && { tests: [] }),
 })
 
+/** Chooses the targets of one fault with `select`, and computes its traits and the links that it cuts. */
 function compileFault(
   fault: ExperimentFault,
   select: Select,

@@ -1,5 +1,8 @@
 // The interfaces between the runner and the module of a fault. The module gives the runner a `FaultActuator`, which
 // injects and lifts the fault at one node. The runner gives the module a `FaultRun`, with all the means to act.
+//
+// A *lease* is the time for which a node keeps a fault unless the runner renews it. A fault's *window* is its part of
+// the record. A *draft* is a generated transaction or query before it is signed.
 
 import type { Maintenance } from '../../api/control/maintenance.ts'
 import type { ProcessAct } from '../../api/control/node-action.ts'
@@ -100,6 +103,7 @@ export interface LiveTestnet {
   isDown(node: string): boolean
   /** Tells the user something immediately, and keeps it in the record. */
   note(text: string): void
+  /** Shows on the screens what the run waits for and until when, and resolves with the result of `wait`. */
   showWait<T>(message: string, until: number, wait: Promise<T>): Promise<T>
   /** Returns what the record has so far about the start of a fault. */
   findStart(fault: string | undefined): Readonly<FaultStart> | undefined

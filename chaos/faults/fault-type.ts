@@ -181,14 +181,17 @@ export interface SharedFields {
  */
 export type FaultRule = readonly [isBroken: unknown, field: string, message: string, fix: string]
 
+/** What `testnetRules` gets to know besides the fault itself. */
 export interface FaultSetting {
   /** The list includes attackers and twins. */
   readonly nodes: readonly SelectableNode[]
   /** These faults come before this one in the file. */
   readonly earlier: readonly CompiledFault[]
+  /** True if the experiment has `expect: apart`. */
   readonly staysApart: boolean
 }
 
+/** What `warnings` gets to know besides the fault itself. */
 export interface FaultOutlook extends TestnetOutlook {
   readonly testnet: TestnetFacts
   /** These are all faults of the experiment. */
@@ -208,6 +211,7 @@ export interface ProgramFinder {
   buildArguments(words: readonly string[]): string[]
 }
 
+/** A fault that shrinking tries in place of another, with a name for that step. */
 export type SimplerFault = readonly [step: string, fields: WrittenAction]
 
 /** What is known about the testnet besides the recorded facts. */

@@ -1,5 +1,7 @@
 // The events in the life of a chain that a search can bring about: changes of the validators, of the release, and of
 // the date.
+//
+// A period or window of the calendar is *near* if it is short enough for a run to wait for it.
 
 import type { ValidatorChange } from '../../api/experiment/validator-changes.ts'
 import type { SearchKind } from '../../api/results/search.ts'
@@ -63,6 +65,7 @@ const JUMP_DAYS = [2, 800] as const
 const NO_CHANGE = 'Trellis knows no way to make this change of the validators (docs/guides/validators.md)'
 const NO_JUMP = 'the clocks of this chain cannot jump'
 
+/** Returns the nodes that can make this change, and that no other event of the stage has taken. */
 const freeNodes = ({ present }: FaultChoices, taken: readonly string[], change: ValidatorChange): RunNode[] =>
   present.filter(({ name, changes }) => changes?.[change] && !taken.includes(name))
 
@@ -178,14 +181,15 @@ const upgrade: LifeEvent = {
   draw: () => [{ kind: 'upgrade', action: { upgrade: {} } }],
 }
 
-const inTime = ({ calendar = [] }: TestnetFacts) => calendar.filter(({ unit }) => unit === 'ms')
+const entriesInTime = ({ calendar = [] }: TestnetFacts) => calendar.filter(({ unit }) => unit === 'ms')
 
+/** Jumps to shortly before the next boundary of a random period or fork that counts time. */
 const toBoundary: LifeEvent = {
   kind: 'timeJump',
   whyNone: NO_JUMP,
   draw: ({ space, chance }) => {
     const [entry] = shuffled(
-      inTime(space.testnet).filter(({ lasts }) => lasts === undefined),
+      entriesInTime(space.testnet).filter(({ lasts }) => lasts === undefined),
       chance.rng,
     )
     if (!entry) return []
@@ -202,7 +206,7 @@ const pastWaits: LifeEvent = {
   kind: 'timeJump',
   whyNone: NO_JUMP,
   draw: (choose, taken) => {
-    const [longest] = inTime(choose.space.testnet)
+    const [longest] = entriesInTime(choose.space.testnet)
       .flatMap(({ name, lasts }) => (lasts ? { name, lasts } : []))
       .sort((a, b) => b.lasts - a.lasts)
     return longest ? [{ kind: 'timeJump', action: { timeJump: { to: longest.name } } }] : byDays.draw(choose, taken)

@@ -1,5 +1,8 @@
 // Variants for the search that draw two or three faults together, because they must meet on the same nodes at the right
 // moment. Independent draws seldom bring them together.
+//
+// A *variant* is one way in which the search draws a fault. Its `draw` gives the first fault, and `meets` has the
+// faults that come with it.
 import { required } from '../../foundation/required.ts'
 import { type FaultChoices, type FaultDraft, faultOn, type MeetingFault, type Variant } from './choices.ts'
 import { drawDamage } from './host/disk.ts'
@@ -41,6 +44,7 @@ const cutAtReturn: MeetingFault = {
   }),
 }
 
+/** Returns a `draw` that gives one node this action for so long that it has to sync afterwards. */
 const fallBehind =
   (action: FaultDraft['action']): Variant['draw'] =>
   choose => ({ action, nodes: choose.nodes('one'), durationMs: choose.longDuration(8, 20) })

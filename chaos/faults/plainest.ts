@@ -1,4 +1,5 @@
-// Each kind of fault in its plainest strong form, as a person would try it first. A search begins with these.
+// Lists each kind of fault in its simplest strong form, as a person would try it first. A search begins with these.
+// Each form is a `Variant`, whose `draw` picks the nodes.
 
 import type { SearchKind } from '../../api/results/search.ts'
 import type { FaultChoices, TargetSize, Variant, WrittenAction } from './choices.ts'

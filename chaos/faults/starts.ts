@@ -37,6 +37,7 @@ export function whyFailpointMissed(history: RunHistory, window: Window): string 
   return `it took ${span(laterMs)} to inject, and ${node} is held at its failpoint only for ${span(heldMs)}`
 }
 
+/** What became of the block that the picked proposer was to propose. */
 interface Turn {
   /**
    * With `late`, the target had produced its block before the fault. With `kept`, it produced the block in spite of the
@@ -51,7 +52,7 @@ export function turnOf(history: RunHistory, window: Window): Turn | undefined {
   const { nodes: [node] = [], height } = startOf(history, window)?.picked ?? {}
   if (height === undefined) return undefined
   const blocks = [...history.blocks.known.values()].filter(block => block.height === height)
-  const of = (outcome: Turn['outcome'], text: string): Turn => ({
+  const turnWith = (outcome: Turn['outcome'], text: string): Turn => ({
     outcome,
     text: `${node} was to propose block ${height}${text}`,
   })
@@ -60,10 +61,12 @@ export function turnOf(history: RunHistory, window: Window): Turn | undefined {
     // A block's time may be that of its votes. So a block whose time is while its producer was down was proposed before
     // the fault.
     const isLate = own.madeAt < (stopsNodes(window.compiled.traits) ? window.to : window.from)
-    return isLate ? of('late', ', and had done so before the fault began') : of('kept', ', and did')
+    return isLate ? turnWith('late', ', and had done so before the fault began') : turnWith('kept', ', and did')
   }
   const other = blocks.find(({ maker }) => maker !== undefined)
-  return other ? of('missed', `, and ${other.maker} produced it`) : of('unknown', ', whose producer is not known')
+  return other
+    ? turnWith('missed', `, and ${other.maker} produced it`)
+    : turnWith('unknown', ', whose producer is not known')
 }
 
 /**

@@ -99,10 +99,11 @@ export const typesIn = (fault: ActionFields) => allFaultTypes.filter(({ kind }) 
 export function resolveAction(fault: ActionFields): ActionValues {
   const [type] = typesIn(fault)
   if (!type) throw new Error('a fault has no action: checkFaults refuses it')
-  return withAim(type.resolve(fault[type.kind]), fault)
+  return withProcessAim(type.resolve(fault[type.kind]), fault)
 }
 
-function withAim(action: ActionValues, fault: ProcessNaming): ActionValues {
+/** Adds `process` to the action if the fault names one process of its nodes, and its kind can hit a single one. */
+function withProcessAim(action: ActionValues, fault: ProcessNaming): ActionValues {
   const { onOneProcess } = faultTypeOf(action)
   const process = onOneProcess && processAimOf(fault, onOneProcess)
   return process ? { ...action, process } : action
@@ -112,7 +113,7 @@ function withAim(action: ActionValues, fault: ProcessNaming): ActionValues {
 export function writtenTraits(fault: ActionFields): FaultTraits {
   const [type] = typesIn(fault)
   const fields = type?.schema.safeParse(fault[type.kind])
-  return type && fields?.success ? traitsOf(withAim(type.resolve(fields.data), fault)) : {}
+  return type && fields?.success ? traitsOf(withProcessAim(type.resolve(fields.data), fault)) : {}
 }
 
 /**

@@ -19,6 +19,7 @@ const MAX_ANSWER_BYTES = 8 * 1024 * 1024
 /** Caches the packed form of long lists of link classes, together with the URLs of the agents that have received it. */
 const packedClasses = new WeakMap<LinkRow['classes'], ReturnType<typeof pack>>()
 
+/** Compresses a long list of link classes. Returns undefined for a list that is too short to be worth it. */
 function pack(classes: LinkRow['classes']) {
   if (!isWorthPacking(classes)) return undefined
   const packed = packText(JSON.stringify(withoutPeerIds(classes)))
@@ -80,6 +81,7 @@ export class AgentClient {
     return report
   }
 
+  /** Returns the state and the counters of the rules that the agent stores under the name `experiment`. */
   async report(experiment: string, options: NodeCallOptions): Promise<Report> {
     return (await this.#call(`experiments/${experiment}`, 'GET', options)) as Report
   }
@@ -99,6 +101,7 @@ export class AgentClient {
     await this.#call('gate', 'PUT', options, { ports })
   }
 
+  /** Asks the agent to send a signal to a container of the pod. */
   async signal(order: ContainerOrder, options: NodeCallOptions): Promise<ContainerReport> {
     return (await this.#call('signal', 'POST', options, order)) as ContainerReport
   }

@@ -12,7 +12,7 @@ import { hasRules } from '../../runtime/network/nftables/steering.ts'
 const LEAD_MS = 500
 const LEAD_PER_NODE_MS = 20
 /** An agent needs about as long to apply a rule as to answer this many requests, because it runs two commands. */
-const ROW_IN_ANSWERS = 3
+const ANSWERS_PER_RULE = 3
 /**
  * The lead must stay below the four seconds by which rules outlast their fault (`ALLOWANCE_MS` in
  * chaos/model/run-length.ts), and rounding up adds up to a second.
@@ -30,7 +30,7 @@ export class CommonStart {
    * @param answeredMs The time that all agents took to answer the last request that went to all of them.
    */
   constructor(nodes: number, answeredMs = 0, now: () => number = Date.now) {
-    this.#leadMs = Math.min(Math.max(LEAD_MS + nodes * LEAD_PER_NODE_MS, ROW_IN_ANSWERS * answeredMs), MAX_LEAD_MS)
+    this.#leadMs = Math.min(Math.max(LEAD_MS + nodes * LEAD_PER_NODE_MS, ANSWERS_PER_RULE * answeredMs), MAX_LEAD_MS)
     this.#now = now
   }
 

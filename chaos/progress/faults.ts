@@ -50,6 +50,7 @@ export function readFaults(record: RunRecord, all: readonly CompiledFault[], isE
   })
 }
 
+/** Returns the state of a fault that has begun, and for an active one the time at which it is due to end. */
 function readState(
   { starts, commands, phases }: RunRecord,
   compiled: CompiledFault,

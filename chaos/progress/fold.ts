@@ -32,6 +32,7 @@ const newsWithoutFaults: typeof phaseNews = {
   observe: 'observing until the evidence suffices',
 }
 
+/** Keeps the progress of one run up to date. Pass each journal entry to `apply`, and get the result from `read`. */
 export class ProgressFold {
   readonly #record: RunRecord
   /**
@@ -39,6 +40,7 @@ export class ProgressFold {
    * run's length.
    */
   #planned: RunRecord['experiment']
+  /** This gives each branch of the chain a name that stays the same from round to round. */
   readonly #names = new BranchNames()
   readonly #others = new Map<RunRecord, ProgressFold>()
   #wait: EntryOf<'wait'> | undefined
@@ -154,6 +156,7 @@ export class ProgressFold {
     return compile(experiment, this.#record.testnet.nodes, this.#record.starts)
   }
 
+  /** Returns when the run first entered the phase, or undefined if it has not yet. */
   #enteredAt(name: PhaseName): number | undefined {
     return this.#record.phases.find(({ phase }) => phase === name)?.at
   }

@@ -66,7 +66,7 @@ export function withRun(corpus: readonly CorpusRun[], run: CoveredRun, earlier: 
   )
   const functions = files
     .flatMap(([file, known]) =>
-      file.functions.map((each, index) => ({ ...each, isOfCalm: known?.functions[index]?.ranAfterMs === 0 })),
+      file.functions.map((each, index) => ({ ...each, ranBeforeFaults: known?.functions[index]?.ranAfterMs === 0 })),
     )
     .filter(({ name }) => name.length <= MAX_FUNCTION_NAME_CHARS)
   const starts = [...stageStarts].sort(([a], [b]) => a - b)
@@ -76,7 +76,7 @@ export function withRun(corpus: readonly CorpusRun[], run: CoveredRun, earlier: 
     const faults = stagesIn(candidate).find(([first]) => (first?.stage ?? 1) === number)
     const newLines = newTimes.filter(isInStage).length
     const own = functions
-      .filter(({ ranAfterMs, isOfCalm }) => isInStage(ranAfterMs) && !isOfCalm)
+      .filter(({ ranAfterMs, ranBeforeFaults }) => isInStage(ranAfterMs) && !ranBeforeFaults)
       .map(({ name, during, ranAfterMs }) => ({ name, during, afterMs: Math.round(ranAfterMs - fromMs) }))
     // No other stage could follow one that leaves nodes down.
     return faults && newLines > 0 && faults.every(fault => withEnd(fault).duration === fault.duration)

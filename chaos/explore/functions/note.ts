@@ -1,4 +1,5 @@
-// What a search learns about the code of the clients from a drawn run.
+// Notes which code of the clients a run of the search has reached. The *corpus* keeps the runs that reached new code.
+// Later runs *hold* a thread of the client at one of the functions that these runs called (theme.ts).
 
 import type { SearchKind } from '../../../api/results/search.ts'
 import type { Verdict } from '../../../api/results/verdict.ts'
@@ -36,8 +37,8 @@ export function noteCode(
 }
 
 /**
- * Returns the kinds that were left out, with the reasons. Only a run shows whether Trellis can see inside the client,
- * as a hold needs.
+ * Returns the kinds of faults that the search does not draw, with the reasons. It adds `hold` if the runs so far have
+ * shown no function of the client at which a thread could be held.
  */
 export function notDrawnOf(
   { notDrawn, coverage, corpus = [] }: SearchState,

@@ -1,5 +1,8 @@
 // The runs in which a search holds and crashes nodes at the functions that it has seen run. Each takes the testnet of a
 // run of the corpus, and repeats those of its stages that reached the most new code (ADR 32).
+//
+// The *corpus* keeps the earlier runs that reached new code. A *failpoint* holds a thread when it enters a function. A
+// *regular* function is one that nodes call every few blocks.
 
 import type { SearchKind } from '../../../api/results/search.ts'
 import { milliseconds } from '../../../api/values/units.ts'
@@ -51,6 +54,7 @@ interface FunctionTerms {
   readonly chance: Chance
 }
 
+/** Returns a fault of this kind that strikes the first node to reach the function which `when` names. */
 function faultAt(kind: SearchKind, number: number, when: WrittenFault['when']): WrittenFault {
   const strike = strikes[kind]
   return {

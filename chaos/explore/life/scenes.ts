@@ -1,4 +1,6 @@
-// A scene is one stage in the life of a chain: its events, a fault that meets them, and their place in the calendar.
+// Draws the faults of a *scene*, which is one stage of a search about the life of a chain. A scene has *events*, such
+// as a validator that joins or an upgrade, and a *disturbance*, which is a fault that coincides with them. It may begin
+// near a boundary of the chain's calendar, such as the end of an epoch.
 
 import type { CalendarEntry } from '../../../api/testnet/calendar.ts'
 import { type FaultChoices, tenthsText, type Variant } from '../../faults/choices.ts'
@@ -92,6 +94,7 @@ export function drawScene(scene: Scene, choose: FaultChoices): WrittenFault[] {
 
 const nodesOf = (steps: readonly EventStep[]): string[] => steps.flatMap(({ nodes = [] }) => nodes)
 
+/** Returns a trigger for `blocks` blocks after the next boundary of the entry, or before it if that is negative. */
 function aimAt(entry: CalendarEntry, blocks: number, choose: FaultChoices): DrawnTrigger {
   const withinMs = 2 * entryMs(entry, choose.space.testnet) + choose.blocks(LATE_BLOCKS)
   return { boundary: entry.name, ...(blocks !== 0 && { blocks }), within: tenthsText(withinMs) }
@@ -105,6 +108,7 @@ function beforeHalt({ space, chance }: FaultChoices): DrawnTrigger | undefined {
   return height === undefined ? undefined : { height: Math.max(1, height - chance.whole(2, 4)) }
 }
 
+/** Returns when the disturbance begins. `subject` is the last step of the first event, and `name` names its fault. */
 function meetingTrigger(
   { meets = 'moment' }: Disturbance,
   subject: EventStep,
@@ -117,6 +121,7 @@ function meetingTrigger(
   return meets === 'across' ? start : delayed(start, choose.blocks(choose.chance.between(1, LEAD_BLOCKS)))
 }
 
+/** Draws the disturbance's fault, and gives it the node and the duration that the scene asks for. */
 function drawDisturbance(
   { form, hits, blocks, periods = 0 }: Disturbance,
   subject: EventStep | undefined,

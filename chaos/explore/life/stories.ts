@@ -1,5 +1,8 @@
 // The runs of a search that are about the life of a chain (ADR 32). The first run of each theme has the scenes that a
 // person would try first. Later ones combine the same parts by chance.
+//
+// A *story* is such a run: a list of scenes, each of which starts from the testnet that the earlier ones have left. A
+// *scene* is one stage, with events such as a validator that joins, and a fault that disturbs them (scenes.ts).
 
 import type { LifeThemeName, SearchKind } from '../../../api/results/search.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'
@@ -37,6 +40,7 @@ const disturbances: readonly Disturbance[] = [
 
 /** This many blocks into a period, the nodes have shown how they handled the boundary before it. */
 const EARLY = 3
+/** A drawn scene begins at one of these distances from a boundary of the calendar, in blocks. */
 const AIMS = [-2, -1, -1, 0, 0, 1, EARLY]
 
 /**
@@ -159,6 +163,7 @@ export function lifeTheme(name: LifeThemeName, turn: number, kinds: readonly Sea
   }
 }
 
+/** Draws the scenes of a later run of the theme from the allowed events. */
 function drawScenes(name: LifeThemeName, allowed: readonly LifeEvent[], chance: Chance): Scene[] {
   const own = ownEvents[name].filter(event => allowed.includes(event))
   const others = allowed.filter(event => event !== upgrade && !own.includes(event))

@@ -1,5 +1,6 @@
-// Replaces what chance has decided during a failed run by what the run has recorded, so that its files do the
-// same again.
+// Rewrites a failed run of the search so that it can be repeated: each fault that generated random transactions gets
+// the written list of those that it has sent. A *draft* is one transaction or query of such a list, and its *label* is
+// its number.
 
 import type { Verdict } from '../../../api/results/verdict.ts'
 import { milliseconds } from '../../../api/values/units.ts'

@@ -1,5 +1,6 @@
-// Changes drafts so that they refer to fewer others, which can then go. Without that, one draft with a long list keeps
-// all that it names.
+// Helps to shrink the list of transactions with which a run has failed. A *draft* is one entry of the list, and its
+// *label* is its number. A draft may refer to an object that an earlier draft has created, and the earlier one must
+// then stay. This file changes drafts so that they refer to fewer others, which can then be removed.
 
 import { labelsNeededBy, replacePlaceholders } from '../../../api/workload/draft-placeholders.ts'
 import type { DraftValue } from '../../../api/workload/generator.ts'
@@ -47,6 +48,7 @@ function* shorterValues(value: DraftValue): Generator<DraftValue> {
   }
 }
 
+/** Returns the lists in which an array in the draft is shorter, without the drafts that it then no longer needs. */
 function withFewerEntries(drafts: readonly WrittenDraft[], draft: WrittenDraft): ChangedList[] {
   if (labelsNeededBy(draft).length < 2) return []
   const needed = new References(drafts).withNeeded([draft.label])

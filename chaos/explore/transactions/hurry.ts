@@ -1,4 +1,6 @@
-// Sends a long list in a few blocks. Most of its drafts are about different objects, and need not wait for each other.
+// Changes the times in a failed run's list of transactions, so that the tries of shrinking take less time. A *draft* is
+// one entry of the list, and its *label* is its number. Most drafts are about different objects and need not wait for
+// each other, so a long list fits into a few blocks.
 
 import { tenthsText } from '../../faults/choices.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
@@ -8,7 +10,7 @@ import { referencesWithNames } from './same-names.ts'
 
 /** One node takes this many drafts a second without falling behind. */
 const DRAFTS_PER_SECOND = 50
-/** What a draft has scheduled has less time to come about in a hurry, so the list lasts this many pauses longer. */
+/** A hurried list lasts this many pauses beyond its last draft, so that what the drafts have scheduled can happen. */
 const TAIL_PAUSES = 15
 /** The jump is longer than auctions, escrows and unbondings usually take. The list ends `pauses` pauses after it. */
 const JUMP = { by: '30d', pauses: 5 }

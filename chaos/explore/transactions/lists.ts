@@ -1,5 +1,9 @@
 // Reads and edits the written lists of transactions in an experiment. All lists are treated as one, because a draft may
 // refer to a draft of an earlier stage.
+//
+// A *list* is a `transactions` fault that names what it sends. A *draft* is one of its transactions or queries, and its
+// *label* is its number. A *shape* is a pattern of load that the fault sends as well. The search uses this file to
+// shrink a failure.
 
 import { milliseconds } from '../../../api/values/units.ts'
 import { tenthsText } from '../../faults/choices.ts'
@@ -142,6 +146,7 @@ export function withShortPauses(candidate: Candidate, pauseMs: number): Candidat
   )
 }
 
+/** Cuts the idle time out of one stage, and moves its faults and drafts forward accordingly. */
 function shortenPauses(stage: readonly WrittenFault[], pauseMs: number, isLast: boolean): WrittenFault[] {
   const busy = stage
     .flatMap(fault => {

@@ -1,5 +1,8 @@
 // Finds drafts that belong together because they use the same name. An object that its creator names, such as an
 // account name or a code, needs no placeholder, so its drafts share only that text.
+//
+// A *draft* is one entry in a written list of transactions, and its *label* is its number. A *maker* of a name is a
+// draft that creates the object. Shrinking uses this file to keep such drafts together.
 
 import { labelsNeededBy } from '../../../api/workload/draft-placeholders.ts'
 import type { DraftValue } from '../../../api/workload/generator.ts'

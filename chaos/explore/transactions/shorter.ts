@@ -1,5 +1,9 @@
 // The experiments with shorter lists of transactions that shrinking tries (ADR 32). Each try takes a new testnet, so
 // the guesses that the failed run suggests come first, and a bisection follows.
+//
+// A *draft* is one transaction or query of a list, and its *label* is its number. The *suspects* are the drafts that
+// the verdict blames, and the *successes* are those that the chain has executed without an error. An *object* is
+// something that a draft creates and later drafts refer to. A *form* is one variant of the experiment.
 
 import { isProducer } from '../../../api/testnet/roles.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
@@ -39,7 +43,7 @@ const MOST_APART = 24
 const NONE: Labels = new Set()
 /** A guess is worth its run if it leaves at most this share of the drafts. */
 const GUESSED_SHARE = 0.75
-/** A hurry is worth its run if it takes less than this share of the time. */
+/** A list that is sent faster (hurry.ts) is worth its run if it takes less than this share of the time. */
 const HURRIED_SHARE = 0.6
 /** A part of a list has at most this share of its drafts, unless one object has more. */
 const PART_SHARE = 0.3
@@ -85,6 +89,10 @@ export function* guessedLists(
   const joined = inOneStage(withoutLateNodes(checked.candidate, failedNodes), likelyFaults(checked, failedNodes))
   const whole = onOneNode ? withOneNode(joined) : joined
   const stepOf = (what: string): string => `only ${what}${onOneNode ? ', on one node' : ''}`
+  /**
+   * Yields the form with only the chosen drafts and those that they need, if that is short enough. Each draft in
+   * `apart` gets a block of its own.
+   */
   function* keeping(
     what: string,
     chosen: Iterable<number>,
@@ -152,8 +160,8 @@ export function* guessedLists(
 }
 
 /**
- * Returns the names of the faults that change the time, and of the last fault that ended a failed node. A process knows
- * nothing of earlier ones.
+ * Returns the names of the faults that a shorter form keeps: those that change the time, and the last one that ended
+ * the process of one of these failed nodes. Earlier restarts leave no trace in the memory of the last process.
  */
 function likelyFaults({ faults }: CheckedCandidate, nodes: readonly string[]): string[] {
   const ending = faults.filter(
@@ -172,7 +180,7 @@ function withoutLateNodes({ testnet, experiment }: Candidate, failed: readonly s
   return { testnet: { ...testnet, spec: { ...testnet.spec, groups } }, experiment }
 }
 
-/** Yields the form with only those drafts that were in all the lists that have failed side by side. */
+/** Yields the form with only the `common` drafts, which were in every list that failed in the last parallel tries. */
 export function* commonList(checked: CheckedCandidate, common: readonly number[] = []): Generator<Simplification> {
   const references = new References(draftsIn(checked.candidate))
   const kept = references.withNeeded(common)

@@ -1,6 +1,6 @@
-// A client that reads its wall clock in a transaction disagrees with its peers only if they execute the block on
-// different sides of a deadline. That happens by luck, so a shorter list rarely fails again. With wrong clocks it fails
-// every time.
+// Adds clock faults to a failed experiment while the search shrinks its list of transactions. A client that reads its
+// wall clock in a transaction disagrees with its peers only if they execute the block on different sides of a deadline.
+// That happens by luck, so a shorter list rarely fails again. With wrong clocks it fails every time.
 
 import { canSpare } from '../../model/chain/quorum.ts'
 import { type Candidate, type CheckedCandidate, type WrittenFault, withFaults } from '../candidate.ts'

@@ -1,5 +1,5 @@
-// The runs of a search that are about generated transactions, and the transactions that come beside the faults of
-// others (ADR 32).
+// Draws the runs of a search that are about generated transactions, and adds such transactions to the runs of other
+// themes (ADR 32). A *theme* is what a run is about.
 
 import type { SearchKind } from '../../../api/results/search.ts'
 import { milliseconds } from '../../../api/values/units.ts'
@@ -87,6 +87,7 @@ function drawEpisodes(chance: Chance): Episode[] {
 /** These are the transactions per second in this theme, and beside the faults of another theme. */
 const RATES = { own: 20, beside: 5 }
 
+/** Returns a `transactions` fault with these fields. */
 const generating = (durationMs: number, fields: object, number: number): WrittenFault => ({
   name: `${TRANSACTIONS}-${number}`,
   duration: tenthsText(durationMs),

@@ -42,8 +42,8 @@ export function clockEffect(history: RunHistory, window: Window<ClockAction>): F
       holds = both(holds, client.holds)
       continue
     }
-    const before = offset(history, history.before, node)
-    const during = offset(history, inside, node, window)
+    const before = measuredOffsetMs(history, history.before, node)
+    const during = measuredOffsetMs(history, inside, node, window)
     if (before === undefined || during === undefined) {
       lines.push(`${node}: no sample shows its clock`)
       holds = both(holds, null)
@@ -104,7 +104,7 @@ const EDGE_MS = 500
  * Returns the node's clock minus the runner's, without the offsets of other faults. It takes the median, because
  * answers can be late and a node that restarts has the right clock for a moment.
  */
-function offset(
+function measuredOffsetMs(
   { windows }: RunHistory,
   rounds: readonly RunRound[],
   node: string,

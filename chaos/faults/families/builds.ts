@@ -44,6 +44,7 @@ export function needsOfBuild({ command, image, args }: OtherBuild): Ability[] {
   return needs
 }
 
+/** Returns the fields with the absolute paths of the programs that they name. */
 export const withBuildPrograms = <Fields extends OtherBuild>(fields: Fields, find: ProgramFinder): Fields => ({
   ...fields,
   ...(fields.args && { args: find.buildArguments(fields.args) }),

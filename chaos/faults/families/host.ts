@@ -19,7 +19,7 @@ const FIRST_RENEWAL_MS = 150
 
 type Counter = keyof HostCounters
 
-/** Runs the fault, and reports its counters as evidence. */
+/** Runs the fault on its targets from its start to its end, and reports their counters as evidence. */
 export function holdCounted(
   { targets }: CompiledFault,
   { target, id, window, report, now, hold, leased }: FaultRun,
@@ -65,7 +65,7 @@ export function byCounters(
   { compiled: { targets }, record: { machines = [] } }: Window,
   part: string,
   counters: readonly Counter[],
-  text: (of: (counter: Counter) => number) => string,
+  text: (total: (counter: Counter) => number) => string,
   fix: string,
 ): FaultEffect {
   const sumOf = (entries: typeof machines) => (counter: Counter) =>

@@ -32,6 +32,7 @@ export function linkActuator(compiled: CompiledFault, { target, id, report, leas
   })
 }
 
+/** Runs a fault on links from its start to its end. */
 export const holdLinks = (compiled: CompiledFault, run: FaultRun): Promise<void> =>
   run.hold(linkActuator(compiled, run))
 
@@ -55,8 +56,8 @@ interface ByteCounts {
 export function countBytes({ record }: Window): ByteCounts | undefined {
   const links = record.counters.flatMap(({ links }) => links)
   if (record.counters.length === 0) return undefined
-  const sum = (of: (link: (typeof links)[number]) => number): number =>
-    links.reduce((total, link) => total + of(link), 0)
+  const sum = (bytesOf: (link: (typeof links)[number]) => number): number =>
+    links.reduce((total, link) => total + bytesOf(link), 0)
   const delayed = sum(({ delayedBytes }) => delayedBytes)
   const held = sum(({ heldBytes }) => heldBytes)
   const busiest = Math.max(0, ...links.map(({ delayedBytes }) => delayedBytes))
@@ -68,6 +69,7 @@ export function countBytes({ record }: Window): ByteCounts | undefined {
   }
 }
 
+/** The effect of a fault for which no node has reported counters, which is unknown. */
 export const notCounted: FaultEffect = {
   holds: null,
   text: 'no node reported its link counters',

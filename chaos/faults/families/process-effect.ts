@@ -42,7 +42,7 @@ export function processEffect(history: RunHistory, window: Window): FaultEffect 
       (other && `was already down, by fault ${other}`) ||
       (noProcess && `had no running process${crash ? `: ${crashText(history, crash)}` : ''}`) ||
       (isWipe && whyNotWiped(history, hit))
-    const [acted, line] = missed ? [false, missed] : bySamples(kind, history, window, hit)
+    const [acted, line] = missed ? [false, missed] : judgeTarget(kind, history, window, hit)
     lines.push(`${node}: ${line}`)
     if (acted === false) without.push(`${node} ${line}`)
     if (other) alreadyDown++
@@ -125,7 +125,7 @@ const FIRST_ANSWER_MS = 2_000
  * Returns whether the fault took effect at one target, or null if that is unknown, with a line that describes the
  * evidence.
  */
-function bySamples(kind: ProcessChange, history: RunHistory, window: Window, hit: Hit): [boolean | null, string] {
+function judgeTarget(kind: ProcessChange, history: RunHistory, window: Window, hit: Hit): [boolean | null, string] {
   const { rounds, record: run } = history
   const { from, to, gone, record } = window
   const { node } = hit

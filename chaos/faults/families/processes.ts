@@ -19,11 +19,13 @@ export interface Stagger {
   readonly staggerMs?: number | undefined
 }
 
+/** The schema of the field `stagger`, which these faults share. */
 export const stagger = duration({ max: '1h' })
   .default('0s')
   .describe(
     'Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`.',
   )
+/** Converts `stagger` to milliseconds. The result is empty if all targets are hit together. */
 export const staggered = (fields: { readonly stagger: string }): Stagger => {
   const staggerMs = milliseconds(fields.stagger)
   return staggerMs > 0 ? { staggerMs } : {}

@@ -44,7 +44,7 @@ export function targetsOn(
 export const canGetRelease = (node: SelectableNode, { release }: OtherBuild): boolean =>
   release !== 'next' || node.release !== 'next'
 
-/** Explains a selection that `canGetRelease` has left empty. */
+/** Returns the rule that refuses a change to the next release if all selected nodes already run that release. */
 export const hasNodesToChange = (
   { fault: { action, select }, selected }: CompiledFault<OtherBuild>,
   { nodes }: FaultSetting,

@@ -46,7 +46,7 @@ export const cpuFault: FaultType<typeof schema, { readonly kind: 'cpu'; readonly
       window,
       'CPU',
       ['stoppedMs'],
-      of => `stopped for ${span(of('stoppedMs'))}, ran for ${span(of('cpuMs'))}`,
+      total => `stopped for ${span(total('stoppedMs'))}, ran for ${span(total('cpuMs'))}`,
       'lower `limit`, or add load',
     ),
   search: {

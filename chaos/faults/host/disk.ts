@@ -46,6 +46,7 @@ type FailingDisk = Extract<HostAction, { kind: 'disk' }>
 type Damage = Omit<Extract<FileLoss, { kind: 'damage' }>, 'kind'>
 type DiskAction = FailingDisk | { readonly kind: 'disk'; readonly damage: Damage }
 
+/** Draws a `damage` for a search, to a file that the client promises to repair. */
 export const drawDamage = ({ chance, space }: FaultChoices): WrittenAction => ({
   disk: {
     damage: {
@@ -174,21 +175,23 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
   },
 }
 
+/** Judges a slow or failing disk by the numbers of calls that were delayed or that failed. */
 function callsEffect(window: Window, { full, errors, delayMs }: FailingDisk): FaultEffect {
   const mayFail = full || errors > 0
   return byCounters(
     window,
     'disk',
     mayFail ? ['delayedCalls', 'failedCalls'] : ['failedCalls', 'delayedCalls'],
-    of =>
+    total =>
       [
-        ...(delayMs > 0 ? [`${plural(of('delayedCalls'), 'call')} delayed`] : []),
-        ...(mayFail ? [`${plural(of('failedCalls'), 'call')} failed`] : []),
+        ...(delayMs > 0 ? [`${plural(total('delayedCalls'), 'call')} delayed`] : []),
+        ...(mayFail ? [`${plural(total('failedCalls'), 'call')} failed`] : []),
       ].join(', '),
     `${errors > 0 && errors < 1 ? 'raise `errors`, ' : ''}let it last longer, or keep the data in \`{home}\``,
   )
 }
 
+/** Judges a `damage`. It took effect if it killed each target and changed at least one byte of its files. */
 function damageEffect(history: RunHistory, window: Window, { file, how }: Damage): FaultEffect {
   const words = { name: `damage to ${file}`, how: how === 'flip' ? 'flipped' : 'cut off', figure: 'damagedBytes' }
   const effect = lostDataEffect(history, window, words)
@@ -201,6 +204,7 @@ function damageEffect(history: RunHistory, window: Window, { file, how }: Damage
   }
 }
 
+/** Returns whether `restart` ends the processes of all targets of `failure`, after that fault is over. */
 const restartsAfter = (restart: CompiledFault, failure: CompiledFault): boolean =>
   endsProcess(restart.traits) &&
   !restart.isTentative &&

@@ -32,6 +32,7 @@ const lossOf = ({ torn, folders }: Omit<z.infer<typeof schema>, 'stagger'>): Pow
   ...(folders && { folders }),
 })
 
+/** Draws the fields of a power loss for a search. */
 export function drawPowerLoss({ space, chance }: FaultChoices) {
   const isStrict = chance.is(0.3)
   // Only a torn power loss changes the order in which the changes of a folder reach the disk.

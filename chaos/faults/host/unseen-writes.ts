@@ -1,5 +1,8 @@
 // Finds the power losses that kept writes which a real one might have dropped, because the tracer had not seen those
 // writes.
+//
+// The *tracer* is the program that watches a client's system calls. A *gap* is something that the run did not test,
+// which the verdict reports.
 
 import type { Gap } from '../../../api/results/verdict.ts'
 import { required } from '../../../foundation/required.ts'
@@ -25,6 +28,7 @@ export function unseenWrites(history: RunHistory, only?: string): Gap[] {
     .flatMap(hit => findGap(history, hit) ?? [])
 }
 
+/** Returns the gap of one node's power loss, or undefined if the tracer had seen all its writes. */
 function findGap(history: RunHistory, hit: PowerLossHit): Gap | undefined {
   const { node, at, lost } = hit
   const watchAll = 'start a new testnet with `spec.chaos.watchWrites: true`'

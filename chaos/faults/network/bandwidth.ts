@@ -85,6 +85,7 @@ function shareInSmallBlocks(meanBlockBytes: number): number {
   return 1 - (1 + limit) * Math.exp(-limit)
 }
 
+/** Judges a limit of the bandwidth. It took effect if the busiest link used at least `BUSY_SHARE` of the rate. */
 function bandwidthEffect(_history: RunHistory, window: Window<BandwidthAction>): FaultEffect {
   const { action } = window.compiled.fault
   const bytes = countBytes(window)

@@ -85,6 +85,7 @@ export const latencyFault: FaultType<typeof schema, LatencyAction> = {
   },
 }
 
+/** Judges a delay. It took effect if it delayed traffic and, unless it is too small to see, blocks arrived later. */
 function latencyEffect(history: RunHistory, window: Window<LatencyAction>): FaultEffect {
   const bytes = countBytes(window)
   if (!bytes) return notCounted

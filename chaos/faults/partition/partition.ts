@@ -54,6 +54,7 @@ const schema = z.strictObject({
     ),
 })
 
+/** The action, as a file has it, that cuts the selected nodes from all others. */
 export const isolation = { partition: { shape: 'isolate' } } as const
 
 /** Returns the simplest partition of these nodes, for shrinking. */

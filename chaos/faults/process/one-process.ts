@@ -54,7 +54,7 @@ export function processRules(
   const isMixed = (list: readonly string[]): boolean => new Set(list.map(name => processIn(name) ?? process)).size > 1
   const [first, second] = sides.map(side => side.map(nodeIn).sort().join())
   const { stagger: _, shape, groups: _groups, ...more } = Object(fault[kind]) as Record<string, unknown>
-  const [stray] =
+  const [unsupportedField] =
     Object.entries(more).find(([, value]) => ![undefined, false, 'process', 'both'].includes(value as never)) ?? []
   return [
     [
@@ -81,7 +81,12 @@ export function processRules(
       'does not apply to one process of a node',
       'write `isolate`',
     ],
-    [does && stray, `${kind}.${stray}`, 'does not apply to one process of a node', 'remove it, or name whole nodes'],
+    [
+      does && unsupportedField,
+      `${kind}.${unsupportedField}`,
+      'does not apply to one process of a node',
+      'remove it, or name whole nodes',
+    ],
     [
       does && fault.duration === undefined,
       '',
@@ -154,6 +159,7 @@ export const oneProcessFault: Pick<
   },
 }
 
+/** Returns the actuator that puts the fault into each sidecar. For a partition it also sets the link rules. */
 function processActuator(compiled: CompiledFault<AimedAction>, run: FaultRun): FaultActuator {
   const { does, name } = compiled.fault.action.process
   const { targets } = compiled
@@ -174,8 +180,10 @@ function processActuator(compiled: CompiledFault<AimedAction>, run: FaultRun): F
   }
 }
 
-const proofs = { kill: 'killed', pause: 'paused', restart: 'stopped' } as const
+/** For each action, an event with this change of the process shows that the fault took effect. */
+const provingChanges = { kill: 'killed', pause: 'paused', restart: 'stopped' } as const
 
+/** Judges whether the fault took effect at one node. The text continues a sentence that names the process. */
 function effectAt(history: RunHistory, window: Window<AimedAction>, node: string): Pick<FaultEffect, 'holds' | 'text'> {
   const { compiled, record, gone } = window
   const { does, name } = compiled.fault.action.process
@@ -192,8 +200,8 @@ function effectAt(history: RunHistory, window: Window<AimedAction>, node: string
   const [change] = history
     .events('process')
     .flatMap(({ node: at, event }) => (at === node && event.name === name ? event : []))
-    .filter(({ at, change }) => change === proofs[does] && at >= record.plannedStart - CLOCK_MS)
+    .filter(({ at, change }) => change === provingChanges[does] && at >= record.plannedStart - CLOCK_MS)
     .filter(({ at }) => does === 'restart' || at <= gone + CLOCK_MS)
-  const done = does === 'restart' ? 'shut down for its restart' : proofs[does]
+  const done = does === 'restart' ? 'shut down for its restart' : provingChanges[does]
   return change ? { holds: true, text: `was ${done}` } : { holds: null, text: `was not reported as ${done}` }
 }

@@ -1,5 +1,8 @@
 // Makes a reorg of a given depth, in three steps. First all producers stop on one block. Then, behind a partition, each
 // side builds its branch to a given height. Finally the partition ends.
+//
+// The *losers* are the nodes that give up their branch for that of the *winners*. The *maker* is the one loser that
+// produces blocks.
 
 import type { BlockRef } from '../../../api/observing/observation.ts'
 import { pause } from '../../../foundation/async/pause.ts'
@@ -179,25 +182,29 @@ class Producers {
     )
   }
 
+  /** Renews the leases of all limits, until `release` is called. */
   async #renew(): Promise<void> {
     const { signal } = this.#released
     for (await pause(RENEW_MS, signal); !signal.aborted; await pause(RENEW_MS, signal))
       await Promise.all([...this.#limits.keys()].map(node => this.#put(node, LEASE_MS)))
   }
 
+  /** Sends the node its current limit, with a lease of `lastsMs`. */
   #put(node: string, lastsMs: number): Promise<void> {
     const { now } = this.#net
-    return this.#inTurn(node, options => {
+    return this.#enqueue(node, options => {
       const limit = { kind: 'production', id: this.#id, ...this.#limits.get(node) } as const
       return this.#machines.put(node, { ...limit, endsAt: Math.ceil(now() + lastsMs) }, options)
     })
   }
 
+  /** Removes the node's limit. */
   #end(node: string): Promise<void> {
-    return this.#inTurn(node, options => this.#machines.end(node, this.#id, options))
+    return this.#enqueue(node, options => this.#machines.end(node, this.#id, options))
   }
 
-  async #inTurn(node: string, request: (options: { signal: AbortSignal }) => Promise<unknown>): Promise<void> {
+  /** Makes the request once the node's earlier requests have ended. It ignores errors. */
+  async #enqueue(node: string, request: (options: { signal: AbortSignal }) => Promise<unknown>): Promise<void> {
     const before = this.#requests.get(node) ?? Promise.resolve()
     const done = before.then(() => request({ signal: new AbortController().signal })).catch(() => {})
     this.#requests.set(node, done)

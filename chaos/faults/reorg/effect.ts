@@ -9,8 +9,8 @@ import { partitionEffect } from '../partition/effect.ts'
 import type { ReorgAction } from './roles.ts'
 
 /**
- * Returns the effect of a reorg. The fault also took effect at a node that stays on its branch, and the rules of the
- * heal judge that it does not follow the better chain.
+ * Returns the effect of a reorg. The fault also counts as effective if a node stays on its shorter branch. That is a
+ * failure of the node, which the rules of the heal report.
  */
 export function reorgEffect(history: RunHistory, window: Window<ReorgAction>): FaultEffect {
   const { depth } = window.compiled.fault.action

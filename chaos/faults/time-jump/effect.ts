@@ -1,5 +1,5 @@
-// A jump took effect when every node that answered after it had the new time, and the chain's next blocks have that
-// time too.
+// Judges whether the fault `timeJump`, which moves all clocks ahead, took effect. It did if every node that answered
+// after the jump had the new time, and the chain's next blocks have that time too.
 
 import { aheadMsAt, type TimeJump } from '../../../api/control/time-jumps.ts'
 import { age } from '../../../foundation/text/format.ts'
@@ -8,7 +8,10 @@ import type { RunHistory, Window } from '../../history/history.ts'
 import { heightAt, type RunRound } from '../../history/rounds.ts'
 import type { FaultEffect } from '../effect.ts'
 
-/** A block may have the time of an earlier one, or like Bitcoin's median that of the sixth before it. */
+/**
+ * This many blocks after a jump may still have the old time. A block may take the time of an earlier one, and Bitcoin's
+ * median time lags by six blocks.
+ */
 const STALE_BLOCKS = 8
 
 const effectOf = (holds: boolean | null, text: string): FaultEffect => ({

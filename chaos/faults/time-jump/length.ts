@@ -1,4 +1,5 @@
-// Computes how far a jump of the time goes. Pure.
+// Computes how far the fault `timeJump` moves the clocks. It jumps either `by` a time, or `to` an entry of the chain's
+// calendar. That entry is a period or a fork, which has boundaries, or a wait such as an unbonding. Pure.
 
 import type { CalendarEntry } from '../../../api/testnet/calendar.ts'
 import { nextBoundary } from '../../model/calendar/calendar.ts'

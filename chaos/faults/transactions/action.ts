@@ -114,6 +114,7 @@ export const shapeOf = (compiled: Pick<CompiledFault, 'fault'>): LoadShape =>
 export const needsGenerator = (compiled: Pick<CompiledFault, 'fault'>): boolean =>
   onlySends(compiled) && (listedDrafts(compiled).length > 0 || !['bursts', 'silence'].includes(shapeOf(compiled)))
 
+/** Returns whether the fault sends generated drafts, as opposed to a written list or nothing. */
 export const generates = (compiled: Pick<CompiledFault, 'fault'>): boolean =>
   onlySends(compiled) && listedDrafts(compiled).length === 0 && shapeOf(compiled) !== 'silence'
 

@@ -1,4 +1,7 @@
 // Judges the effect of the fault `transactions`, from what the record shows of its drafts and of its shape.
+//
+// A *draft* is one transaction or query, which a generator has proposed or the file lists. The *shape* is the pattern
+// of the load, such as bursts.
 
 import { labelsNeededBy } from '../../../api/workload/draft-placeholders.ts'
 import { plural } from '../../../foundation/text/format.ts'

@@ -1,4 +1,5 @@
-// Turns the drafts of a failed run into a written list.
+// Turns the generated transactions of a failed run into a written list, which a later run can send again. A *draft* is
+// one transaction or query, and its *label* is the number by which other drafts refer to it.
 
 import { labelsNeededBy } from '../../../api/workload/draft-placeholders.ts'
 import { followDrafts } from '../../history/workload/drafts.ts'

@@ -1,4 +1,6 @@
-// Follows the references between drafts. Pure.
+// Follows the references between the drafts of a written list. A *draft* is one transaction or query, and its *label*
+// is its number. A draft refers to another through a placeholder, for example to use the id of an object that the other
+// has created. Pure.
 
 import { labelsNeededBy } from '../../../api/workload/draft-placeholders.ts'
 import type { WrittenDraft } from './action.ts'
@@ -25,12 +27,12 @@ export class References {
 
   /** Returns these labels, and those of all drafts that they refer to, directly or not. */
   withNeeded(labels: Iterable<number>): Labels {
-    return follow(labels, this.#needs).intersection(this.labels)
+    return reachableFrom(labels, this.#needs).intersection(this.labels)
   }
 
   /** Returns these labels, and those of all drafts that refer to them, directly or not. */
   withDependent(labels: Iterable<number>): Labels {
-    return follow(labels, this.#neededBy)
+    return reachableFrom(labels, this.#neededBy)
   }
 
   /** Returns the labels of the drafts whose references, direct or indirect, are all in the list. */
@@ -51,7 +53,7 @@ export class References {
   }
 }
 
-function follow(start: Iterable<number>, links: ReadonlyMap<number, readonly number[]>): Set<number> {
+function reachableFrom(start: Iterable<number>, links: ReadonlyMap<number, readonly number[]>): Set<number> {
   const reached = new Set(start)
   // The loop also visits what it adds.
   for (const label of reached) for (const next of links.get(label) ?? []) reached.add(next)

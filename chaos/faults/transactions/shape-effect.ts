@@ -1,5 +1,6 @@
-// Judges whether the record shows each shape of load. A shape that it does not show counts as unknown, and not as
-// false.
+// Judges whether the `shape` of a `transactions` fault took effect: bursts, full blocks, a full mempool or silence. If
+// the record does not show the shape, the effect is unknown and not false. *Filler* transactions are sent only to take
+// up room.
 
 import { plural, span } from '../../../foundation/text/format.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
@@ -73,6 +74,7 @@ function silenceEffect(history: RunHistory, { from, to }: Window): ShapeEffect {
   return { holds: holds || null, text: `${ofSends}, and ${ofBlocks}`, figures: { emptyBlocks } }
 }
 
+/** Sums up the reports on the filler that this fault has sent. `whyNot` is a clause with the last obstacle, if any. */
 function fillingOf({ record }: RunHistory, { compiled }: Window) {
   const reports = (record.fillings ?? []).filter(({ fault }) => fault === compiled.fault.name)
   const fullBlocks = reports.filter(({ hasLeftSome }) => hasLeftSome).length

@@ -1,4 +1,5 @@
-// Simplifies the shape of a load for shrinking. A shape involves no chance, so it is kept together with the drafts
+// Proposes milder forms of a `transactions` fault while a failure is shrunk. The fault's *shape* is the pattern of its
+// load, such as bursts or full blocks. A shape involves no chance, so it is kept together with the written transactions
 // until a run also fails without it.
 
 import type { CompiledFault } from '../../model/network/link-rules.ts'
@@ -7,6 +8,7 @@ import type { WrittenAction } from '../choices.ts'
 import type { SimplerFault } from '../fault-type.ts'
 import { shapeOf, type TransactionsAction, writtenDrafts } from './action.ts'
 
+/** Returns the fields of a `transactions` fault with this shape. The default, `steady`, is not written. */
 export const withShape = (fields: WrittenAction, shape: LoadShape): WrittenAction =>
   shape === 'steady' ? fields : { transactions: { ...(fields.transactions as object), shape } }
 

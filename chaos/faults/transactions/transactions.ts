@@ -1,5 +1,6 @@
-// `transactions` sends transactions of all types that the chain has, either generated or from a written list (ADR 22).
-// It can also give the load a shape (ADR 22).
+// `transactions` sends transactions of all types that the chain has, either generated or from a written list. It can
+// also give the load a shape, such as bursts (ADR 22). A *draft* is one transaction or query before it is signed, and
+// its *label* is the number by which other drafts refer to it.
 
 import { labelsNeededBy, misspelledPlaceholders } from '../../../api/workload/draft-placeholders.ts'
 import { span } from '../../../foundation/text/format.ts'
@@ -134,6 +135,7 @@ export const transactionsFault: FaultType<typeof transactionsSchema, Transaction
   },
 }
 
+/** Returns a message if a draft of the fault has the label of another, or refers to a label that no other has. */
 function whyWrongLabels(compiled: CompiledFault, all: readonly CompiledFault[]): string | undefined {
   const byLabel = Map.groupBy(all.flatMap(listedDrafts), ({ draft }) => draft.label)
   for (const { draft } of listedDrafts(compiled)) {

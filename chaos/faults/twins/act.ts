@@ -1,6 +1,9 @@
 // Runs the twins of a fault around its partition: starts them, waits until they follow the chain, and ends them
 // afterwards. Each twin knows when it has to end, so none outlives its fault when the runner is
 // gone (runtime/dormant.ts).
+//
+// A *twin* is a second node with a validator's signing key. Outside its fault it is *dormant*: its process only waits
+// for the order to start.
 
 import { pause } from '../../../foundation/async/pause.ts'
 import { required } from '../../../foundation/required.ts'

@@ -1,4 +1,5 @@
-// Twins took effect when their partition did, and both copies of each validator ran and signed.
+// Judges whether the fault `twins` took effect. A *twin* is a second node with a validator's signing key, on the other
+// side of a partition. The fault took effect if the partition did, and both copies of each validator ran and signed.
 
 import { hasSignatureOf } from '../../../api/observing/signers.ts'
 import { required } from '../../../foundation/required.ts'
@@ -24,7 +25,7 @@ export function proofsAgainst({ events, nodeOf, rounds }: RunHistory, name: stri
  * Counts the blocks that a side made while it was cut off, and those of them that the validator's key proposed
  * or signed.
  */
-function workOn(history: RunHistory, { from, to }: Window, side: readonly string[], name: string) {
+function countSignedBlocks(history: RunHistory, { from, to }: Window, side: readonly string[], name: string) {
   const { events, blocks, nodeOf } = history
   const made = new Set<string>()
   const signed = new Set<string>()
@@ -43,8 +44,8 @@ export function twinsEffect(history: RunHistory, window: Window): FaultEffect {
   const { twinNodes, sides: [near = [], far = []] = [] } = window.compiled
   if (cut.holds !== true) return cut
   const pairs = [...required(twinNodes, 'the list of twins')].map(([twin, name]) => {
-    const own = workOn(history, window, near, name)
-    const other = workOn(history, window, far, name)
+    const own = countSignedBlocks(history, window, near, name)
+    const other = countSignedBlocks(history, window, far, name)
     const hasRun = history.rounds.some(({ at, digests }) => at > window.from && at < window.to && digests.has(name))
     const text = (node: string, { made, signed }: typeof own): string =>
       made === 0

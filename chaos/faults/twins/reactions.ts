@@ -1,4 +1,5 @@
-// Describes when twins ran, and how the chain reacted to them.
+// Describes for the verdict when twins ran, and how the chain reacted to them. A *twin* is a second node with a
+// validator's signing key, which makes that validator sign twice.
 
 import { percentText } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'

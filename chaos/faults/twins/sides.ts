@@ -1,4 +1,6 @@
 // The partition of the fault `twins`: the selected validators are on one side, and their twins on the other.
+//
+// A *twin* is a second node with a validator's signing key.
 import { isProducer } from '../../../api/testnet/roles.ts'
 import type { Cut } from '../../model/network/grudge.ts'
 import { grudgeBetween } from '../../model/network/grudge.ts'

@@ -109,6 +109,7 @@ export const twinsFault: FaultType<typeof schema, TwinsAction> = {
   },
 }
 
+/** Returns the rules that the targets have twins, that these are not alone, and that no two such faults overlap. */
 function testnetRules(compiled: CompiledFault, { nodes, earlier }: FaultSetting): FaultRule[] {
   const { fault, sides } = compiled
   const { names = [], count = 1, pick } = fault.select

@@ -58,6 +58,7 @@ function firstToBegin(net: LiveTestnet): string | undefined {
   return begun.toSorted((a, b) => a.at - b.at)[0]?.name
 }
 
+/** Gives each target its next release once it has halted, or waits for a target that restarts by itself. */
 export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {
   const { net, processes } = run
   const { name, action } = compiled.fault
@@ -87,6 +88,7 @@ export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {
   })
 }
 
+/** Returns the time by which the vote must be over and all targets must have halted. */
 function deadlineOf({ fault }: Upgrade, { compiled: all, testnet }: LiveTestnet, { cause }: FaultStart): number {
   const { at } = required(cause, 'the cause of fault', fault.name)
   const { delayMs } = required(fault.when, 'the trigger of fault', fault.name)

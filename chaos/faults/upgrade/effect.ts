@@ -1,4 +1,5 @@
-// An upgrade took effect when each target halted, got its next release, and applied the plan if there is one.
+// Judges whether the fault `upgrade` took effect. It did if each target halted at the height and got its next release.
+// If the upgrade has a *plan*, which is a proposal to the chain's governance, each target must also have applied it.
 
 import { listed } from '../../../foundation/text/listed.ts'
 import type { RunHistory, Window } from '../../history/history.ts'

@@ -1,5 +1,5 @@
-// Takes the plan of an upgrade through the governance of the chain. The sidecars know
-// how (clients/sidecar/governance.ts).
+// Proposes the plan of an upgrade to the chain's governance, votes on it, and checks that it was applied. The sidecars
+// of the nodes make the actual transactions and queries (clients/sidecar/governance.ts).
 
 import pLimit from 'p-limit'
 import { type ProposalState, REFUSED_FOR_NOW, type SentProposal } from '../../../api/control/governance.ts'

@@ -1,4 +1,5 @@
-// Asks the chain for the change of each target, and waits until its set shows them all.
+// Runs the fault `validator`. It asks the chain to let each target join, leave, change its weight or return from jail,
+// and waits until the chain's validator set shows all these changes.
 
 import { pause } from '../../../foundation/async/pause.ts'
 import { span } from '../../../foundation/text/format.ts'
@@ -20,6 +21,7 @@ type Change = CompiledFault<ValidatorAction>
  */
 const changing = new WeakMap<LiveTestnet, Set<string>>()
 
+/** Runs the fault to its end. A change that the set does not show in time is reported as a failure of its node. */
 export async function runChange(compiled: Change, run: FaultRun): Promise<void> {
   const { net, signal, now, report } = run
   const { targets, fault } = compiled

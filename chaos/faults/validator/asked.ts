@@ -1,4 +1,5 @@
-// Works out which changes of the validator set the faults of a run have asked for. Pure.
+// Works out which changes of the validator set the faults of a run have asked for. The judge accepts those, and applies
+// `heal.validators` to the others. Pure.
 
 import type { ValidatorChange } from '../../../api/experiment/validator-changes.ts'
 import type { RunHistory } from '../../history/history.ts'

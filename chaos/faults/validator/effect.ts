@@ -1,4 +1,5 @@
-// A change of the validators took effect when the chain's own set showed it for each target.
+// Judges whether the fault `validator` took effect. It did if the chain's own validator set showed the change of each
+// target. An *era* is a range of heights with the same set.
 
 import { listed } from '../../../foundation/text/listed.ts'
 import { eraReader, type ValidatorEra } from '../../history/chain/validator-eras.ts'

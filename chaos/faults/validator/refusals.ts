@@ -65,7 +65,12 @@ function whyNotInTurn(compiled: Change, testnet: TestnetFacts, all: readonly Com
   if ([...earlier, compiled].some(({ isTentative }) => isTentative)) return undefined
   const before = weightsAfter(testnet, earlier)
   for (const node of targets) {
-    const why = whyNotFrom(fault.action.change, node, before.get(node) ?? 0, askedWeight(fault.action, node, testnet))
+    const why = whyNotFromWeight(
+      fault.action.change,
+      node,
+      before.get(node) ?? 0,
+      askedWeight(fault.action, node, testnet),
+    )
     if (why) return why
   }
   const after = weightsAfter(testnet, [...earlier, compiled])
@@ -74,7 +79,8 @@ function whyNotInTurn(compiled: Change, testnet: TestnetFacts, all: readonly Com
   return isEmpty ? 'no validator would be left: select fewer nodes, or let another one join first' : undefined
 }
 
-function whyNotFrom(change: ValidatorChange, node: string, weight: number, asked: number): string | undefined {
+/** Returns why a node that has `weight` at that time cannot make the change. `asked` is its weight afterwards. */
+function whyNotFromWeight(change: ValidatorChange, node: string, weight: number, asked: number): string | undefined {
   if (change === 'join')
     return weight > 0
       ? `${node} is already a validator then: select a node of role \`full\`, or let it leave first`

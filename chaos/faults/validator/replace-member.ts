@@ -1,5 +1,5 @@
-// Takes a node out of a set whose removed members cannot run on, as in Raft: it is killed, removed, and started again
-// as a new node.
+// Makes a node leave the validator set of a chain such as a Raft cluster, where a removed member cannot keep running.
+// The node is killed, removed by the others, and started again as a new node.
 
 import type { ChangeRequest } from '../../../api/experiment/validator-changes.ts'
 import { pause } from '../../../foundation/async/pause.ts'

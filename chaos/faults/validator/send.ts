@@ -1,4 +1,6 @@
-// Sends the change of one node to the sidecars that can make it.
+// Sends the request for one node's change of the validator set to the sidecars that can make it. Who sends it depends
+// on the chain: the node `itself`, `another` validator, `all` nodes by their votes, or another `member` of a cluster
+// such as etcd.
 
 import { REFUSED_FOR_NOW } from '../../../api/control/governance.ts'
 import { CHANGE_WITHIN_MS, type ChangeRequest, type ChangeSender } from '../../../api/experiment/validator-changes.ts'
@@ -13,6 +15,7 @@ export interface Sending {
   readonly request: ChangeRequest
   readonly sender: ChangeSender
   readonly deadline: number
+  /** Returns whether the chain's validator set shows the change by now. */
   readonly isShown: () => boolean
 }
 
@@ -20,10 +23,10 @@ export interface Sending {
 export function sendChange(sending: Sending, run: FaultRun): Promise<string | undefined> {
   const { request, sender, deadline } = sending
   if (sender === 'all') return vote(sending, run)
-  if (sender !== 'member' || request.change !== 'leave') return sendOnce(sending, run)
+  if (sender !== 'member' || request.change !== 'leave') return sendThroughOneNode(sending, run)
   // `isShown` must not end the sending here, because the set shows the removal before the others have made room for the
   // new node.
-  return replaceMember(request, () => sendOnce({ ...sending, isShown: () => false }, run), deadline, run)
+  return replaceMember(request, () => sendThroughOneNode({ ...sending, isShown: () => false }, run), deadline, run)
 }
 
 const NO_SENDER = 'no node that could send the change was running'
@@ -35,7 +38,11 @@ const NO_SENDER = 'no node that could send the change was running'
 export const isWorthRepeating = ({ change }: ChangeRequest, sender: ChangeSender, problem: string): boolean =>
   sender === 'member' || change === 'unjail' || problem.includes(REFUSED_FOR_NOW)
 
-async function sendOnce({ request, sender, deadline, isShown }: Sending, run: FaultRun): Promise<string | undefined> {
+/** Has one node send the request, and retries while that is safe. Resolves with the last problem, if there is one. */
+async function sendThroughOneNode(
+  { request, sender, deadline, isShown }: Sending,
+  run: FaultRun,
+): Promise<string | undefined> {
   const { net, signal, now } = run
   let problem: string | undefined = NO_SENDER
   for (; !isShown() && now() < deadline && !signal.aborted; await pause(POLL_MS, signal)) {
