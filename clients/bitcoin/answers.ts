@@ -27,7 +27,7 @@ interface Reply {
   readonly result: unknown
 }
 
-/** Asks about a block, and returns the replies that are not errors. */
+/** Asks about a block and some of its transactions, and returns the replies that are not errors. */
 async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, rpc: Rpc): Promise<Reply[]> {
   const replies: Reply[] = []
   const ask = (isKept: boolean, method: string, ...params: unknown[]) => {

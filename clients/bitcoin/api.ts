@@ -31,6 +31,7 @@ export const bitcoinApi = (parts: ChainApiParts): ChainApi =>
 /** Returns the reader of btcd, whose chain always has the starting blocks. */
 export const btcdApi = (parts: ChainApiParts): ChainApi => apiOfDialect(parts, btcdDialect(parts), true)
 
+/** Returns the reader that all of Bitcoin's clients share. `rpc` hides the differences between their APIs. */
 function apiOfDialect(parts: ChainApiParts, rpc: BitcoinDialect, hasStartingBlocks: boolean): ChainApi {
   const { config, log, peerAt, connections } = parts
   const validators = new Set(config.genesis.validators.map(({ publicKey }) => publicKey))
@@ -53,6 +54,7 @@ function apiOfDialect(parts: ChainApiParts, rpc: BitcoinDialect, hasStartingBloc
     return [{ hash: id, parent, height, timestamp, producer, transactionCount: transactions.length }]
   }
 
+  /** Gives the client its starting blocks, and retries until it has them or the signal aborts. */
   async function begin(signal: AbortSignal): Promise<void> {
     let reported = ''
     while (!signal.aborted) {

@@ -1,4 +1,5 @@
-// Talks to Bitcoin Core and its forks, which serve JSON-RPC over HTTP.
+// Implements `BitcoinDialect` for Bitcoin Core and its forks, which serve JSON-RPC over HTTP. The *starting blocks* are
+// the first blocks of a chain, which Trellis makes itself (preset/blocks.ts).
 import type { Block } from 'bitcoinjs-lib'
 import { z } from 'zod'
 import { pause } from '../../foundation/async/pause.ts'

@@ -1,4 +1,5 @@
-// Talks to btcd, and builds its blocks from the templates that it gives.
+// Implements `BitcoinDialect` for btcd. Trellis mines btcd's blocks itself, from the templates that btcd gives. The
+// *starting blocks* are the first blocks of a chain, which fund Trellis' payments (preset/blocks.ts).
 import { type Block, Transaction } from 'bitcoinjs-lib'
 import { z } from 'zod'
 import type { ChainApiParts } from '../observer/chain-api.ts'

@@ -66,6 +66,7 @@ export class BtcdRpc {
     }
   }
 
+  /** Opens the socket, and subscribes to new blocks. */
   async #connect(): Promise<WebSocket> {
     const { client, dataDir } = this.#config
     const socket = new WebSocket(`wss://${client.host}:${client.api}/ws`, {
@@ -80,7 +81,7 @@ export class BtcdRpc {
     socket.on('open', opened.resolve)
     socket.on('error', opened.reject)
     socket.on('message', data => this.#handleMessage(String(data)))
-    socket.on('close', () => this.#end(new Error('the client closed the connection')))
+    socket.on('close', () => this.#dropConnection(new Error('the client closed the connection')))
     await opened.promise
     await this.#send(socket, 'notifyblocks', [])
     return socket
@@ -93,11 +94,12 @@ export class BtcdRpc {
       else if (error) this.#pendingAnswers.get(id)?.reject(new RpcError(error))
       else this.#pendingAnswers.get(id)?.resolve(result)
     } catch (error) {
-      this.#end(error as Error)
+      this.#dropConnection(error as Error)
     }
   }
 
-  #end(reason: Error): void {
+  /** Closes the socket, and rejects all open calls with `reason`. The next call connects again. */
+  #dropConnection(reason: Error): void {
     this.close()
     this.#socket = undefined
     for (const answer of this.#pendingAnswers.values()) answer.reject(reason)

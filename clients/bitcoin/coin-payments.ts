@@ -1,5 +1,6 @@
-// Sends the workload's payments from the coins of the starting blocks. An account of the workload is one coin, which is
-// spent again and again. Its *cursor* names the output that holds the coin now (see `parseCoin`).
+// Sends the workload's payments from the coins of the *starting blocks*, the first blocks of a chain, which Trellis
+// makes itself. An account of the workload is one numbered coin, which is spent again and again. Its *cursor* names the
+// output that holds the coin now (see `parseCoin`).
 
 import type { SendRequest, SentTransaction, UnsentOrder } from '../../api/workload/wallet.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
@@ -12,6 +13,7 @@ import { outcomeOfError } from './submission.ts'
 
 const MAX_REMEMBERED_HEADS = 64
 
+/** This maps the number of each coin to its cursor. */
 type Cursors = ReadonlyMap<number, string>
 
 export class CoinPayments {
@@ -30,6 +32,7 @@ export class CoinPayments {
     return { accounts: this.#coins.length }
   }
 
+  /** Returns the cursor of each account at the node's head, or null if fees have used up its coin. */
   async cursors(accounts: readonly number[]): Promise<(string | null)[]> {
     // The first search of a long chain may outlast a call.
     this.#search ??= this.#findCursors().finally(() => {
@@ -43,6 +46,10 @@ export class CoinPayments {
     })
   }
 
+  /**
+   * Sends one payment for each order. The payments of one account go one after the other, because an order without a
+   * cursor spends the output of the payment before it.
+   */
   send({ run, orders, budget }: SendRequest): Promise<(SentTransaction | UnsentOrder)[]> {
     const latest = new Map<number, Promise<SentTransaction | UnsentOrder>>()
     const results = orders.map(({ serial, account = 0, cursor }, index) => {
@@ -63,6 +70,7 @@ export class CoinPayments {
     return required(this.#coins[account], 'the coin of account', account)
   }
 
+  /** Sends one payment. `next` in the result is the coin's cursor after that payment. */
   async #pay(coin: number, cursor: string, run: string, serial: number): Promise<SentTransaction | UnsentOrder> {
     const payment = makePayment(coin, cursor, run, serial)
     const effects = coinEffects(payment)

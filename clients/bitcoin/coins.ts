@@ -1,5 +1,6 @@
-// Builds and recognizes the payments of the workload. Each moves one coin of the starting blocks to another address,
-// and pays its fee from that coin. Pure.
+// Builds and recognizes the payments of the workload. Each moves one coin of the starting blocks (preset/blocks.ts) to
+// another address, and pays its fee from that coin. A *cursor* is a text that names the output which holds a coin now.
+// Pure.
 
 import { opcodes, script, Transaction } from 'bitcoinjs-lib'
 import type { BlockResults } from '../../api/workload/operations.ts'

@@ -25,6 +25,7 @@ const withFix = (why: string): string => `fund the node's wallet, or set \`api.s
 export function nodePayments(rpc: BitcoinDialect, isReadOnly = false) {
   let address: string | undefined
 
+  /** Returns why the node's wallet cannot pay and how to fix that, or undefined if it can pay. */
   async function whyNoSending(): Promise<string | undefined> {
     try {
       return (await rpc.ask(z.number(), 'getbalance')) > AMOUNT ? undefined : withFix('it has no coins')

@@ -1,4 +1,5 @@
-// What the observer and the wallet read from a Bitcoin node.
+// Reads blocks and coins from a Bitcoin node, for the observer and the wallet. With each block comes a function
+// `commitments`, which returns the hashes that the node claims beside those that Trellis computes from the content.
 
 import { Block, type Transaction } from 'bitcoinjs-lib'
 import { z } from 'zod'

@@ -13,8 +13,10 @@ export const bitcoinProtocol = {
   },
 } as const satisfies WithPromises<ProtocolSpec>
 
+/** Messages name this payer on a chain where Trellis has no coins of its own. */
 export const NODE_WALLETS = 'the wallet of each node'
 
+/** Describes the API of Bitcoin Core and its forks. spec/types.ts explains the fields. */
 export const bitcoinApiSpec = {
   // After a reorg, Bitcoin Core takes back at most 25 transactions that build on each other. btcd takes all.
   promises: { ...bitcoinProtocol.promises, losesTransactionsOn: ['restart', 'full-mempool', 'reorg'] },

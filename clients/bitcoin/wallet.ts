@@ -1,4 +1,5 @@
-// The wallet of a Bitcoin node. A key is a coin, `TRANSACTION:OUTPUT`, and its value is in satoshi.
+// The `Wallet` through which the workload sends payments to a Bitcoin node, looks them up, and reads its state. A key
+// of that state is a coin, `TRANSACTION:OUTPUT`, and its value is in satoshi.
 import { z } from 'zod'
 import { hashKey } from '../../api/values/hash.ts'
 import { type QueryResult, unknownAfter } from '../../api/workload/operations.ts'
@@ -19,6 +20,7 @@ const BATCH = 64
 /** Bitcoin Core refuses a longer chain of unconfirmed transactions. */
 const MAX_CHAIN = 25
 const NOT_FOUND = -5
+/** No transaction has this id. The error of a lookup for it shows whether the node has an index of transactions. */
 const ABSENT_ID = '1'.repeat(64)
 
 const headerSchema = z.object({ height: z.int().min(0) })

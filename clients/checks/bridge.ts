@@ -37,6 +37,7 @@ const LIST = `a list of at most ${MAX_TRANSFERS} objects with an \`id\`, and opt
 
 /** Returns the route for the single direction that such a bridge has. */
 export function describedRoute(bridge: BridgeSettings & Pick<BridgeRoute, 'from' | 'to'>, exec: Exec): BridgeRoute {
+  /** Fills the placeholders in the settings of `field`. @throws Error for a variable that the chain does not have */
   function filled<Fields>(field: string, fields: Fields, variables: ChainVariables): Fields {
     const unknown = findUnknownVariable(fields, variables)
     if (!unknown) return fillFirst(fields, variables)
@@ -44,6 +45,7 @@ export function describedRoute(bridge: BridgeSettings & Pick<BridgeRoute, 'from'
       `\`${field}\` contains {${unknown}}, which \`trellis env ${variables.TRELLIS_TESTNET}\` does not have`,
     )
   }
+  /** Runs the command or sends the request of `field`, and returns the answer. */
   async function ask(field: Field, variables: ChainVariables, signal: AbortSignal): Promise<unknown> {
     const { command, ...request } = filled(field, required(bridge[field], "the bridge's field", field), variables)
     if (command) {
@@ -70,6 +72,7 @@ export function describedRoute(bridge: BridgeSettings & Pick<BridgeRoute, 'from'
       )
     },
     async read({ source, destination, signal }) {
+      /** Returns the parsed answer for `field`. @throws Error if the answer does not fit the schema */
       async function answerOf<Value>(
         field: Field,
         schema: z.ZodType<Value>,

@@ -1,4 +1,5 @@
-// Sends the requests of checks and of services, as a sidecar sends those of `exec.api`.
+// Sends the HTTP requests that a user's file describes for checks, bridges and services. It uses the same code with
+// which a sidecar sends the requests of `exec.api`.
 
 import type { ValueRequest } from '../../api/client/user-request.ts'
 import { CANNOT_TELL } from '../../api/experiment/commands.ts'

@@ -51,6 +51,10 @@ function partsWithEvents(name: string, value: object, height: number): ComparedP
 const partsOfExecution = (index: number, result: Result, height: number): ComparedPart[] =>
   partsWithEvents(`the result of transaction ${index}`, result.code === 0 ? result : { ...result, log: '' }, height)
 
+/**
+ * Returns the survey of a CometBFT node: which requests to send about a block, and which parts of the answers to
+ * compare.
+ */
 export function cometbftAnswers(target: ApiTarget): ApiSurvey {
   return {
     async survey({ hash, height }, survey) {
@@ -64,7 +68,7 @@ export function cometbftAnswers(target: ApiTarget): ApiSurvey {
         ['validators', { ...at, per_page: '100' }],
         ['consensus_params', at],
       ])
-      addForms(survey, height, summaries as Summaries | undefined, commit as Commit | undefined)
+      addDecidingFields(survey, height, summaries as Summaries | undefined, commit as Commit | undefined)
       const transactions = itemsToAsk((stored as StoredBlock | undefined)?.block.data.txs ?? [], height)
       const ids = transactions.map(each => digest('sha256', Buffer.from(each, 'base64'), 'base64'))
       await askCometbftAll(
@@ -82,7 +86,7 @@ export function cometbftAnswers(target: ApiTarget): ApiSurvey {
  * Adds the fields that decide whether the rest of an answer is compared, so that a wrong value in one of them cannot
  * hide the rest.
  */
-function addForms(survey: BlockSurvey, height: number, summaries?: Summaries, commit?: Commit): void {
+function addDecidingFields(survey: BlockSurvey, height: number, summaries?: Summaries, commit?: Commit): void {
   if (!(Number(summaries?.last_height) > height)) return
   const add = (kind: string, name: string, value: unknown) =>
     survey.add(kind, `${kind} at height ${height}`, { name, value, height })
@@ -90,6 +94,7 @@ function addForms(survey: BlockSurvey, height: number, summaries?: Summaries, co
   if (commit) add('commit', 'whether the commit is canonical', commit.canonical)
 }
 
+/** Splits the result of a call into the parts that are compared. Returns none if sound nodes may differ in it. */
 function partsOfResult(method: string, params: Params, result: unknown): ComparedPart[] {
   const height = Number(params.height)
   const named = (name: string, value: unknown): ComparedPart[] => (height > 0 ? [{ name, value, height }] : [])

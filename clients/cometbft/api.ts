@@ -65,6 +65,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   /** This is the height of the last block that the client has announced. The next poll clears it. */
   let announced: number | undefined
 
+  /** Returns the result of a call from the last batch, or else makes the call. */
   async function ask<M extends CometbftMethod>(method: M, params?: object) {
     const result = batch.take(method, params)
     return result ? parseCometbftAnswer(method, result) : await askCometbft(target, method, params)
@@ -111,6 +112,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     members: ranked.map(({ address, power }) => ({ key: keyOf(address), weight: Number(power) })),
   })
 
+  /** Advances `known` to a block whose validator set has this hash. It asks the node only if the set has changed. */
   async function followValidators(height: number, hash: string): Promise<void> {
     if (known?.hash === hash) {
       for (; known.upTo < height; known.upTo++) known.next = nextTurn(known.next.set)
@@ -146,6 +148,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
     return { timestamp: times[Math.floor(times.length / 2)] ?? 0, ...(areKeysOurs && unsigned && { unsigned }) }
   }
 
+  /** Returns the double votes that the evidence in a block proves. */
   async function readEquivocations(height: number): Promise<NonNullable<ClientBlock['equivocations']>> {
     const { block } = await ask('block', { height: String(height) })
     return (block.evidence.evidence ?? []).flatMap(({ value: { vote_a: vote } }) =>

@@ -15,10 +15,12 @@ const blockCalls = (low: number, high: number): Call[] => [
   ['commit', { height: String(high) }],
 ]
 
+/** Fetches results ahead of their use. The caller gets each with `take`, and makes a single call if it is missing. */
 export class BlockBatch {
   readonly #target: ApiTarget
   /** These results have not been taken yet. The key is the call as JSON. */
   readonly #results = new Map<string, unknown>()
+  /** This is set once the server has refused a batch. No more batches are sent then. */
   #isRefused = false
 
   constructor(target: ApiTarget) {

@@ -28,6 +28,7 @@ const integer = z
   .regex(/^-?\d+$/)
   .transform(BigInt)
 const base64 = z.string().transform(text => Buffer.from(text, 'base64'))
+/** The application's verdict on a transaction or a query. Code 0 means success. */
 const checked = z.object({ code: z.int(), log: z.string() })
 /** Events are most of an answer, and few readers need them, so they are parsed where they are used. */
 const events = z.unknown().optional()
@@ -35,6 +36,7 @@ const gas = z
   .string()
   .regex(/^-?\d+$/)
   .optional()
+/** The result of a transaction in a block. */
 const executed = z.object({
   code: z.int(),
   codespace: z.string().optional(),

@@ -107,6 +107,10 @@ export const cometbftConsensus = {
 export const runsKvstore = (client: unknown, hasStateSync: boolean): boolean =>
   /^(persistent_)?kvstore/.test(settingIn(client, 'proxy-app') ?? (hasStateSync ? 'e2e' : 'kvstore'))
 
+/**
+ * Returns the number of blocks between two snapshots of a group's application: 0 for a built-in one that takes none,
+ * and 1 for an application that Trellis does not know.
+ */
 function snapshotInterval(client: unknown): number {
   const application = settingIn(client, 'proxy-app') ?? 'e2e'
   if (application.startsWith('e2e')) return E2E_SNAPSHOT_INTERVAL

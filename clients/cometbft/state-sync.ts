@@ -161,7 +161,7 @@ export class StateSync {
     return required(this.#parts.config.client.stateSync, 'the configuration of the state sync')
   }
 
-  #peers(): string[] {
+  #peerUrls(): string[] {
     const { config, nodes } = this.#parts
     return nodes().flatMap(({ name, host, api }) => (api && name !== config.name ? `http://${host}:${api}` : []))
   }
@@ -172,11 +172,11 @@ export class StateSync {
    */
   async #highestHead(): Promise<(BlockRef & { readonly url: string }) | undefined> {
     const { config, signal } = this.#parts
-    const waits = this.#peers().length > 0 && (this.#data === 'wiped' || this.#settings.isLate)
+    const waits = this.#peerUrls().length > 0 && (this.#data === 'wiped' || this.#settings.isLate)
     const deadline = Date.now() + (waits ? config.client.startTimeoutMs : 0)
     for (; !signal.aborted; await pause(RETRY_MS, signal)) {
       const answers = await Promise.allSettled(
-        this.#peers().map(async url => {
+        this.#peerUrls().map(async url => {
           const { sync_info } = await askCometbft({ url }, 'status', {}, limits)
           return { url, height: sync_info.latest_block_height, hash: sync_info.latest_block_hash }
         }),
@@ -188,7 +188,10 @@ export class StateSync {
     return undefined
   }
 
-  /** Answers with the first result of a peer, or else with the error of one. While none answers, the request waits. */
+  /**
+   * Forwards a request of the light client to the peers. Answers with the first result, or else with the error of a
+   * peer. While no peer answers, the request waits.
+   */
   async #forward(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const body = await boundedText({ body: request }, MAX_REQUEST_BYTES).catch(() => '')
     if (!body) return void response.destroy()
@@ -201,7 +204,7 @@ export class StateSync {
     }
     for (; !response.destroyed; await pause(RETRY_MS)) {
       const answer = await ask(this.#preferred)
-        .catch(() => Promise.any(this.#peers().map(ask)))
+        .catch(() => Promise.any(this.#peerUrls().map(ask)))
         .catch(() => undefined)
       if (answer) this.#preferred = answer.url
       const text = answer?.text ?? refusal

@@ -120,6 +120,10 @@ export async function readExecutedBlock(calls: CometbftCalls, wanted: BlockRef, 
   return { block: { hash: wanted.hash, height: wanted.height, parent, commitments }, transactions, results }
 }
 
+/**
+ * Returns the hashes that a header claims, beside those that Trellis computes from the transactions and their results,
+ * so that the judge can compare them.
+ */
 function commitmentsOf(
   header: CometbftAnswer<'block'>['block']['header'],
   transactions: readonly Uint8Array[],

@@ -2,6 +2,7 @@
 // set changes. Source: its specification, "Proposer Selection Procedure".
 import { required } from '../../foundation/required.ts'
 
+/** A validator with its voting power, and its proposer priority at one height. */
 export interface RankedValidator {
   readonly address: string
   readonly power: bigint

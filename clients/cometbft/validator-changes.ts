@@ -7,8 +7,8 @@ import type { ObservedNode } from '../observer/observed-node.ts'
 import { askCometbft } from './rpc.ts'
 
 /**
- * A power can be written in this many ways. So that many equal changes can follow each other before a mempool takes one
- * for a duplicate.
+ * A power is written with one of this many counts of leading zeros. Otherwise a mempool would reject a repeated change
+ * as a duplicate.
  */
 const SPELLINGS = 256
 

@@ -41,6 +41,7 @@ const storeReader: StateReader = {
 export function keyValueWallet(calls: CometbftCalls, genesisHash: string, prefix: string, isLoad = false): Wallet {
   const { keys, keyOf, has } = writtenKeys(prefix, KEYS, isLoad)
 
+  /** Returns the write of a `key=value` transaction, if its key is one of this wallet's. */
   function changesOf(transaction: Buffer): StateChange[] {
     const end = transaction.indexOf('=')
     const key = transaction.toString('latin1', 0, end)
@@ -55,6 +56,7 @@ export function keyValueWallet(calls: CometbftCalls, genesisHash: string, prefix
     return { isStore, isReadable: isStore && version.startsWith('2.') }
   }
 
+  /** Returns whether the application answers a query for an absent key as e2e does: with that key and no value. */
   async function answersLikeE2e(): Promise<boolean> {
     const asked = Buffer.from(prefix)
     const { code, log, key, value } = (await askCometbft(calls.target, 'abci_query', { data: asked.toHex() })).response

@@ -24,6 +24,10 @@ interface QueryAnswer {
 
 const isError = ({ code, value }: QueryAnswer['response']): boolean => code !== 0 && !value
 
+/**
+ * Returns the survey of the SDK's modules: which queries to send at a height, and which parts of the answers to
+ * compare.
+ */
 export function cosmosAnswers(target: ApiTarget): ApiSurvey {
   return {
     async survey({ height }, survey) {

@@ -51,6 +51,7 @@ export function cosmosApi(parts: ChainApiParts): ChainApi {
       address: bech32Address(cosmosPublicKey(Uint8Array.fromHex(privateKey)), readFacts().prefix),
     }))
 
+  /** Returns the positions of the failed transactions in a block that has `count` transactions. */
   async function readFailures(height: number, count: number): Promise<ReadonlySet<number>> {
     const failures = failuresByHeight.get(height) ?? (await failedTransactions(target, height, count))
     failuresByHeight.set(height, failures)

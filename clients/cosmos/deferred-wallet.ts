@@ -1,7 +1,7 @@
 import type { Wallet } from '../../api/workload/wallet.ts'
 import { submitTo } from '../observer/workload/lasting-wallet.ts'
 
-/** Returns a wallet that is opened by its first call, and again after that has failed. */
+/** Returns a wallet that calls `open` at its first use. If `open` fails, the next use tries again. */
 export function deferredWallet(open: () => Promise<Wallet>): Wallet {
   let opened: Promise<Wallet> | undefined
   const wallet = (): Promise<Wallet> =>

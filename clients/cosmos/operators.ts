@@ -16,7 +16,7 @@ import type { ChainFacts } from './preset/accounts.ts'
 
 const COMMAND_WITHIN_MS = 12_000
 /**
- * These refusals pass with time. They are the codes for a bad signature (which a restarted node gives until its next
+ * These refusals are temporary. They are the codes for a bad signature (which a restarted node gives until its next
  * block), a full mempool and a wrong sequence.
  */
 const PASSING_REFUSALS = [4, 20, 32]
@@ -82,16 +82,16 @@ export class Operators {
    * Runs `tx` with these words and the key of an operator, and returns the id of the transaction once the pool has it.
    */
   async send(from: string, words: readonly string[]): Promise<string> {
-    const first = await this.#attempt(from, words)
+    const first = await this.#sendOnce(from, words)
     const demandedFee = first.code === 0 ? undefined : requiredFee(first.raw_log, this.#facts.denoms)
     if (demandedFee) this.#fee = ['--fees', `${demandedFee.amount}${demandedFee.denom}`]
-    const { code, txhash, raw_log } = demandedFee ? await this.#attempt(from, words) : first
+    const { code, txhash, raw_log } = demandedFee ? await this.#sendOnce(from, words) : first
     if (code === 0) return txhash
     const refusal = `the application answered code ${code}: ${raw_log}`
     throw new Error(PASSING_REFUSALS.includes(code) ? `${REFUSED_FOR_NOW}: ${refusal}` : refusal)
   }
 
-  async #attempt(from: string, words: readonly string[]) {
+  async #sendOnce(from: string, words: readonly string[]) {
     const place = ['--chain-id', this.#facts.chainId, '--node', this.#target.url.replace(/^http/, 'tcp')]
     const manner = ['--broadcast-mode', 'sync', '--output', 'json', '--yes']
     const printed = await this.run(['tx', ...words, '--from', from, ...this.#fee, ...place, ...manner])

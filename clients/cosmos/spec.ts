@@ -166,6 +166,7 @@ function pruningIntervalIn(client: unknown): number | undefined {
 const inAppConfig = { file: APP_CONFIG, units: ['blocks'] } as const
 const { staking, slashing } = USUAL_PARAMETERS
 
+/** These are the periods that `spec.chain.calendar` can set, each with the chain's setting behind it. */
 const periods: PeriodSpecs = {
   unbonding: parameter('staking', 'unbonding_time', staking.unbonding_time, { short: '60s' }),
   voting: parameter('gov', 'voting_period', `${VOTING_SECONDS}s`),

@@ -23,6 +23,7 @@ export const cosmosStudy: ApiStudy = {
   findPayer,
 }
 
+/** Returns the funded accounts among those of the known secrets, or undefined if none is found. */
 async function findPayer({ client }: ObservedNode, secrets: readonly KnownSecret[]): Promise<Payer | undefined> {
   async function query(request: object): Promise<Uint8Array | undefined> {
     const { code, value } = (await askCometbft(apiTargetOf(client), 'abci_query', request)).response

@@ -51,7 +51,7 @@ export class CosmosValidators {
     const address = bech32.encode(`${this.#facts.prefix}valoper`, bech32.decode(account as `${string}1${string}`).words)
     const tokens = BigInt(this.#facts.stake ?? USUAL_STAKE) * BigInt(weight)
     const validator = await this.#validatorAt(address)
-    if (!validator && change === 'join') return await this.#create(node, account, tokens)
+    if (!validator && change === 'join') return await this.#createValidator(node, account, tokens)
     if (!validator) throw new Error(`the chain has no validator with the operator ${address}`)
     if (change === 'leave') {
       // Without the stake of its own operator, a validator is jailed whatever others have delegated.
@@ -60,21 +60,23 @@ export class CosmosValidators {
     }
     await this.#moveStake(node, address, tokens - BigInt(validator.tokens))
     if (!validator.jailed) return
-    await until('its stake', async () => BigInt((await this.#validatorAt(address))?.tokens ?? 0) === tokens)
+    await waitUntil('its stake', async () => BigInt((await this.#validatorAt(address))?.tokens ?? 0) === tokens)
     await this.#send(node, ['slashing', 'unjail'])
   }
 
+  /** Delegates a positive amount from the node's operator to the validator at `address`, and unbonds a negative one. */
   async #moveStake(node: string, address: string, amount: bigint): Promise<void> {
     const [denom] = this.#facts.denoms
     if (amount > 0n) await this.#send(node, ['staking', 'delegate', address, `${amount}${denom}`])
     if (amount < 0n) await this.#send(node, ['staking', 'unbond', address, `${-amount}${denom}`])
   }
 
-  async #create(node: string, account: string, tokens: bigint): Promise<void> {
+  /** Funds the node's operator if it has no coins, and then sends `create-validator` with this stake. */
+  async #createValidator(node: string, account: string, tokens: bigint): Promise<void> {
     const [denom] = this.#facts.denoms
     const isFunded = async () => (await this.#balanceOf(account, denom)) > 0n
     if (!(await isFunded())) await this.#fund(node, account)
-    await until('its funds', isFunded)
+    await waitUntil('its funds', isFunded)
     const key = Uint8Array.fromHex(validatorKeyOf(this.#config, node)).toBase64()
     const pubkey = { '@type': '/cosmos.crypto.ed25519.PubKey', key }
     const fields = { amount: `${tokens}${denom}`, moniker: node, 'min-self-delegation': '1', ...COMMISSION }
@@ -95,8 +97,8 @@ export class CosmosValidators {
   }
 
   /**
-   * Funds a new operator, because the genesis funds only its own. Those take turns to pay, so that several nodes can
-   * join in one block.
+   * Funds a new operator, because the genesis funds only the operators of its own validators. Those operators take
+   * turns to pay, so that several nodes can join in one block.
    */
   async #fund(node: string, account: string): Promise<void> {
     const { nodes, genesis } = this.#config
@@ -133,7 +135,7 @@ export class CosmosValidators {
 }
 
 /** Waits for a transaction that the next one needs. If the chain stands still, the runner asks again. */
-async function until(what: string, isThere: () => Promise<boolean>): Promise<void> {
+async function waitUntil(what: string, isThere: () => Promise<boolean>): Promise<void> {
   for (const deadline = Date.now() + CHANGE_WITHIN_MS / 2; !(await isThere()); await pause(POLL_MS))
     if (Date.now() > deadline) throw new Error(`${REFUSED_FOR_NOW}: no block has ${what} yet`)
 }

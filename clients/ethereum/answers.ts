@@ -104,6 +104,10 @@ const heightIn = (tag: unknown): number | undefined => (/^0x[0-9a-f]{1,13}$/.tes
 const idOf = (transaction: Transaction | string): string =>
   typeof transaction === 'string' ? transaction : transaction.hash
 
+/**
+ * Returns the survey of an Ethereum node: which requests to send about a block, and how an answer is split into the
+ * named *parts* that are compared.
+ */
 export function ethereumAnswers(target: ApiTarget): ApiSurvey {
   const rpc = new BatchingRpc(target)
   /**
@@ -207,6 +211,7 @@ function partsOfLogs({ address, fromBlock, blockHash }: LogFilter, logs: readonl
 /** Returns the code of a contract creation that returns the balance of an account and the size of its code. */
 const readingCode = (address: string): string => `0x73${address.slice(2)}80316000523b60205260406000f3`
 
+/** Asks about a block, some of its transactions, and the state of their senders and recipients at that block. */
 async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, send: Send): Promise<void> {
   const askerOf =
     (isKept: boolean) =>

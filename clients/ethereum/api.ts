@@ -82,6 +82,7 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
     }
   }
 
+  /** Reads the validator set at a new head, and updates `known` and `areKeysOurs`. */
   async function followValidators({ raw, hash, number }: Block): Promise<void> {
     if (hash === known?.hash || number === 0) return
     // A chain that halts right after a vote shows the new set in no header.

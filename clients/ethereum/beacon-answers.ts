@@ -5,6 +5,7 @@ import { z } from 'zod'
 import { type ApiSurvey, withoutFields } from '../observer/api-survey.ts'
 import type { AskBeacon } from './beacon-requests.ts'
 
+/** These fields are left out of the comparison, each for the given reason. */
 const varying = {
   execution_optimistic: "it says how far the node's execution client has come",
   finalized: 'it changes when the block becomes final',

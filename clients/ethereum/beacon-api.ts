@@ -80,7 +80,8 @@ export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
     })
   }
 
-  async function examine(blocks: readonly CountedBlock[], onAnswer: () => void): Promise<void> {
+  /** Stores in `work` what the validators did in the newest of these blocks, such as missed slots and votes. */
+  async function readWork(blocks: readonly CountedBlock[], onAnswer: () => void): Promise<void> {
     const newest = blocks.at(-1)
     if (newest) await validators.readDuties(newest)
     for (const block of blocks.slice(-EXAMINED_BLOCKS)) {
@@ -115,7 +116,7 @@ export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
       // The checkpoints are read before the head, so that the finalized block is one of the head's ancestors.
       const checkpoints = await ask(checkpointsSchema, 'v1/beacon/states/head/finality_checkpoints')
       const { data, execution_optimistic } = await ask(headerSchema, 'v1/beacon/headers/head')
-      await examine(await countUpTo(data, onAnswer), onAnswer)
+      await readWork(await countUpTo(data, onAnswer), onAnswer)
       head = known.get(data.root)
       const final = known.get(checkpoints.data.finalized.root)
       const problem =
@@ -157,6 +158,7 @@ export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
   }
 }
 
+/** Reads what does not change during a run: the client's version, the times of slots, and each validator's node. */
 async function readFacts(ask: AskBeacon, genesis: ObservedNode['genesis']): Promise<BeaconFacts> {
   const { version } = (await ask(versionSchema, 'v1/node/version')).data
   const { genesis_time } = (await ask(genesisSchema, 'v1/beacon/genesis')).data

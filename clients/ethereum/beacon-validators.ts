@@ -130,6 +130,7 @@ export class BeaconValidators {
     return index === undefined ? undefined : this.#chain.ownerOf(index)
   }
 
+  /** Returns the empty slots between a block and its parent whose proposers are known, for at most two epochs. */
   #missedBefore(block: CountedBlock): MissedSlot[] {
     const { slotsPerEpoch, timeOf } = this.#chain
     const parentSlot = this.#known.get(block.parent)?.slot ?? block.slot
@@ -141,6 +142,7 @@ export class BeaconValidators {
     return missed
   }
 
+  /** Returns the validators whose slashings a block contains. */
   async #slashedIn({ hash, height }: CountedBlock): Promise<ValidatorWork['equivocations']> {
     const { body } = (await this.#ask(bodySchema, `v2/beacon/blocks/0x${hash}`)).data.message
     const indices = [

@@ -44,6 +44,7 @@ export const ethereumStudy: ApiStudy = {
   findPayer,
 }
 
+/** Returns the kind of consensus that the node's blocks suggest, with the producers of its last `count` blocks. */
 async function readConsensus(node: ObservedNode, count: number): Promise<ConsensusSigns> {
   const rpc = new EthereumRpc(node)
   const validators = new EthereumValidators(rpc)
@@ -71,6 +72,10 @@ async function readConsensus(node: ObservedNode, count: number): Promise<Consens
   return suggested('bft', 'blocks need no work, and the API names no final block')
 }
 
+/**
+ * Returns who can pay: a funded account of a known secret, an account that the client has unlocked, or nobody because
+ * gas is free. Returns undefined if none of these holds.
+ */
 async function findPayer(node: ObservedNode, secrets: readonly KnownSecret[]): Promise<Payer | undefined> {
   const rpc = new EthereumRpc(node)
   const balanceOf = async (address: string): Promise<bigint> =>

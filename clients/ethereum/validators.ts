@@ -1,4 +1,5 @@
-// The validators of a chain whose headers are sealed (seals.ts), and which of them a node is (ADR 25).
+// Reads the validators of a chain whose headers are *sealed*, which means signed, as with Clique, IBFT and QBFT
+// (seals.ts). It also finds out which of them a node is (ADR 25).
 
 import { z } from 'zod'
 import { type EthereumRpc, unlessRefused, ZEROS } from './rpc.ts'

@@ -1,4 +1,5 @@
-// The table of the presets of all families, and the Go modules from which their releases are built.
+// The table of the presets of all families, and the Go modules from which their releases are built. A *family* is a
+// kind of chain that Trellis has code for, and a *preset* says how to configure and start one client.
 import type { ClientName, ReleasedProgram } from '../../api/testnet/protocols.ts'
 import { btcd } from '../bitcoin/preset/btcd.ts'
 import { cometbft, cometbftModule } from '../cometbft/preset/cometbft.ts'

@@ -1,4 +1,5 @@
-// Chooses the reader of a client by its API. A sidecar loads the libraries of its own reader only.
+// Chooses the *reader* of a client: the `ChainApi` through which the observer asks it. Readers are imported on demand,
+// so a sidecar loads the libraries of its own reader only.
 
 import { required } from '../../foundation/required.ts'
 import { ConfigError } from '../../runtime/config.ts'

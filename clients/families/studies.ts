@@ -1,4 +1,5 @@
-// Chooses what `trellis init` finds out about a chain, by its API.
+// Loads the *studies* of an API: the code with which `trellis init` asks a running chain for its consensus, its funded
+// accounts, and its periods and forks.
 import type { StandardApi } from '../../api/client/client-api.ts'
 import type { ApiStudy } from '../observer/study/api-study.ts'
 import type { CalendarStudy } from '../observer/study/calendar-study.ts'

@@ -1,4 +1,4 @@
-// Applies the `exec` of a file to a client of any family.
+// Applies `client.exec` of a Testnet, in which the user describes commands and ports, on top of a client's preset.
 
 import { apiSettingsOf } from '../../api/client/client-api.ts'
 import { commandIn, type ExecSettings, parsePort, sendsTransactions } from '../../api/client/exec.ts'

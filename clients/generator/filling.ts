@@ -79,6 +79,7 @@ export class FillerBacklog {
     this.#filler = filler
   }
 
+  /** Signs at most `most` new transactions, and sends those that the node lacks. `target` says what to keep full. */
   async fill({ target, most }: FillerRequest): Promise<FillerReport> {
     const state = await this.#filler.read()
     const report: FillerReport = { ...this.#advanceTo(state), signed: 0, waiting: 0 }
@@ -161,6 +162,7 @@ export class FillerBacklog {
     return added
   }
 
+  /** Sends a batch, and marks what the node has accepted. It stops marking at the first refusal, and reports that. */
   async #offer(batch: readonly WaitingFiller[], height: number): Promise<Pick<FillerReport, 'isPoolFull' | 'refusal'>> {
     const results = await this.#filler.submit(batch.map(({ raw }) => raw))
     const fullPool = results.some(({ isPoolFull }) => isPoolFull) && { isPoolFull: true }

@@ -131,6 +131,7 @@ export class DraftLedger<Detail = undefined> {
     return shown && Object.hasOwn(shown, name) ? shown[name] : undefined
   }
 
+  /** Fills the placeholders of one draft and attempts it, unless a draft that it refers to has no outcome yet. */
   async #carryOutOne(
     draft: Draft,
     moment: ChainMoment,
@@ -146,6 +147,7 @@ export class DraftLedger<Detail = undefined> {
     }
   }
 
+  /** Records a signed draft as pending, or keeps what a query has shown. Returns the step for the workload. */
   #note(draft: Draft, attempt: DraftAttempt<Detail>, signedAtHeight: number): DraftStep {
     if (attempt.kind === 'signed') {
       const { id, raw, sequence, detail } = attempt

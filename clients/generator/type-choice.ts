@@ -1,4 +1,4 @@
-// Spreads the drafts of a run over the types of transactions. Pure.
+// Spreads the *drafts* (generated transactions) of a run over the types of transactions that a chain has. Pure.
 import type { TransactionType } from '../../api/workload/generator.ts'
 import type { Chance } from '../../foundation/math/chance.ts'
 

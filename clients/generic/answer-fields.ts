@@ -23,6 +23,7 @@ export class AnswerFields {
   /** Returns Trellis' key for a validator, or the text itself if the validator is not part of the testnet. */
   readonly keyOf = (validator: string): string => this.#find(validator) ?? validator
 
+  /** Returns the head that an answer describes, and updates `validators` if the answer names another set. */
   head(answer: ClientAnswer): ClientHead {
     const { height, hash, version, finalized, problem, chainId, stateRoot: root, validators: weights } = answer
     const members = Object.entries(weights ?? {})

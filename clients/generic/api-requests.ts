@@ -101,6 +101,7 @@ export class ApiRequests {
     return evaluate(evaluation, this.#functions(evaluation.field, options), this.#aheadMs?.())
   }
 
+  /** Returns the functions `$rpc`, `$get` and `$post` with which an expression sends requests. */
   #functions(field: string, options: SendOptions): RequestFunctions {
     const ask = async (request: ApiRequest) => (await this.#exchange(field, request, options)).value
     return {
@@ -110,6 +111,9 @@ export class ApiRequests {
     }
   }
 
+  /**
+   * Sends a request whose placeholders and expressions are resolved, and checks the answer. It throws as `send` does.
+   */
   async #exchange(field: string, request: ApiRequest, options: SendOptions): Promise<Reply> {
     const { rpc, params, get, post, body = {} } = request
     const { missing, variables, withinMs = QUERY_WITHIN_MS } = options

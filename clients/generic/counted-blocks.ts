@@ -1,6 +1,6 @@
-// Stores the blocks whose heights a sidecar has counted, in a file with one block per line. Counting them again after a
-// restart would take one request for each block. The height of a block never changes, so the file stays true whatever
-// the client does.
+// Stores the blocks of a beacon chain, whose API has no heights, with the heights that the sidecar has counted for
+// them. They are kept in a file with one block per line, because counting them again after a restart would take one
+// request for each block. The height of a block never changes, so the file stays true whatever the client does.
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { dropOldest } from '../../foundation/bounded-map.ts'

@@ -74,6 +74,7 @@ export function execApi(parts: ChainApiParts, { name: source, ask, whyNoTransact
     return { time, stepMs: stepOf(time), from: now === undefined ? latestAt : askedAt, to: Date.now() }
   }
 
+  /** Asks the source for the blocks from `from` on, and keeps the answer as `latest`. */
   async function read(from: number, to?: number): Promise<ClientAnswer> {
     const askedAt = Date.now()
     const answer = parseAnswer(await ask(from, to), source)

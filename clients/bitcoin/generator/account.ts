@@ -1,5 +1,5 @@
-// An account of the generator is a list of its payments. Its coins follow from which of them are in the chain now, so
-// they vanish and come back with a reorg. Pure.
+// Tracks one account of the transaction generator, as a list of its payments. The account's coins follow from which of
+// those payments are in the chain now, so coins vanish and come back with a reorg. Pure.
 import type { ScriptName } from './scripts.ts'
 
 /**
@@ -15,6 +15,7 @@ export const PAYMENT_PATIENCE_BLOCKS = 20
  */
 const MAX_TRIES = 3
 
+/** An output of the transaction `id`, with the name of the script that locks it. */
 export interface LockedCoin {
   readonly id: string
   readonly output: number
@@ -57,6 +58,7 @@ export class CoinAccount {
     this.add({ id: coin.id, spent: [], made: [coin], height: 0, waitsSince: 0 })
   }
 
+  /** Marks the payments as confirmed whose ids are in the block at this height. */
   noteBlock(height: number, ids: ReadonlySet<string>): void {
     for (const payment of this.#payments) if (ids.has(payment.id)) payment.height ??= height
   }

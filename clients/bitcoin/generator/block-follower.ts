@@ -74,6 +74,7 @@ export class BlockFollower {
     for (const listener of this.#listeners) listener.revertTo(height)
   }
 
+  /** Reads the blocks above `from`, at most MAX_BLOCKS_PER_STEP of them, and reports each to the listeners. */
   async #readUpTo(head: BlockRef, from: BlockRef): Promise<void> {
     const last = Math.min(head.height, from.height + MAX_BLOCKS_PER_STEP)
     for (let height = from.height + 1; height <= last; height++) {

@@ -39,6 +39,10 @@ interface FillerPayment {
   height?: number
 }
 
+/**
+ * Returns the filler of a node. The payments are numbered by their `position` in the chain of payments, and `next` is
+ * the position of the first one that is in no block yet.
+ */
 export async function bitcoinFiller(rpc: BitcoinDialect): Promise<Filler> {
   const payments = new Map<number, FillerPayment>()
   let next = 0
@@ -57,6 +61,7 @@ export async function bitcoinFiller(rpc: BitcoinDialect): Promise<Filler> {
   // The filler begins far from the coins that the drafts take.
   const reserve = new CoinReserve(rpc, chain.height * 32 + SPARE_COINS / 2)
 
+  /** Returns the change of the previous payment, and a new coin if that change is missing or too small. */
   async function inputsAt(position: number): Promise<FillerCoin[]> {
     const change = payments.get(position - 1)?.change
     if (change && change.value >= LEAST_VALUE) return [change]

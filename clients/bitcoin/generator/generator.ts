@@ -1,4 +1,5 @@
-// Generates the payments of a chain that begins with Trellis' starting blocks (ADR 22).
+// Generates unusual payments for a Bitcoin chain (ADR 22). They spend coins of the *starting blocks*, the first blocks
+// of the chain, which Trellis makes itself. The `DraftLedger` fills in placeholders and tracks the pending drafts.
 import { setImmediate } from 'node:timers/promises'
 import { z } from 'zod'
 import { replacePlaceholders } from '../../../api/workload/draft-placeholders.ts'
@@ -112,6 +113,7 @@ export class BitcoinGenerator implements TransactionGenerator {
     return await this.#filling.fill(request)
   }
 
+  /** Records the final outcome of a draft: it has succeeded if its payment is confirmed, and is dropped otherwise. */
   #settle({ label, type }: Draft, { payment, alsoTypes }: SignedPayment, state?: PaymentState): DraftOutcome {
     if (state !== 'confirmed') {
       const reason =
@@ -128,6 +130,10 @@ export class BitcoinGenerator implements TransactionGenerator {
     return needs && !this.#chain.isActive(needs) ? `${softForkNames[needs]} is not active` : undefined
   }
 
+  /**
+   * Signs a draft, or says that it has to wait for a block.
+   * @throws ImpossibleDraft if the draft is malformed, or the chain does not take it
+   */
   async #sign({ action = 'send', type, from = -1, content: written }: Draft): Promise<DraftAttempt<SignedPayment>> {
     if (action !== 'send') throw new ImpossibleDraft(`this chain has no drafts with \`action: ${action}\``)
     const account = this.#accounts[from]
@@ -179,6 +185,7 @@ export class BitcoinGenerator implements TransactionGenerator {
     return newest().map(coin => ({ coin }))
   }
 
+  /** Replaces a leading `draft N` by the transaction id of that draft. @throws ImpossibleDraft if it has none */
   #withUnconfirmedId(text: string): string {
     return text.replace(UNCONFIRMED_DRAFT, (_, digits: string) => {
       const label = Number(digits)
@@ -190,6 +197,7 @@ export class BitcoinGenerator implements TransactionGenerator {
   }
 }
 
+/** Rewrites each `{N.unconfirmed_id}` in a draft as `draft N` (see UNCONFIRMED_DRAFT). */
 const markUnconfirmed = (draft: Draft): Draft => ({
   ...draft,
   content: replacePlaceholders(draft.content, (placeholder, text) =>

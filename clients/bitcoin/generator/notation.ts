@@ -1,5 +1,5 @@
-// The content of a Bitcoin draft, once its placeholders are filled. docs/guides/transactions.md explains it to
-// users. Pure.
+// The schema of the content of a Bitcoin *draft*, which is a generated payment before it is signed. It applies once the
+// draft's placeholders are filled. docs/guides/transactions.md explains it to users. Pure.
 import { z } from 'zod'
 import { scriptNames } from './scripts.ts'
 
@@ -53,5 +53,8 @@ export const paymentSchema = z
 export type PaymentContent = z.output<typeof paymentSchema>
 export type InputSettings = Omit<z.output<typeof inputSchema>, 'coin'>
 
-/** Stands for the id of a draft as soon as that is signed. `{12.id}` waits until it is in a block. */
+/**
+ * The placeholder `{12.unconfirmed_id}` stands for the transaction id of draft 12 as soon as that draft is signed.
+ * `{12.id}` instead waits until the draft is in a block.
+ */
 export const UNCONFIRMED_ID = 'unconfirmed_id'

@@ -1,4 +1,6 @@
-// Chooses the sequences of a run, and hands out their drafts. Pure.
+// Chooses which payments the Bitcoin generator sends next. A *draft* is a payment before it is signed, and its *label*
+// is its number in the run. A *sequence* is the series of drafts that exercises one type of payment (sequences.ts).
+// Pure.
 import type { Draft, GeneratorOptions, ProposalRequest, TransactionType } from '../../../api/workload/generator.ts'
 import { Chance } from '../../../foundation/math/chance.ts'
 import { selectTypes } from '../../generator/options.ts'
@@ -40,7 +42,7 @@ export class PaymentProposer {
     const idle = idleAccounts.filter(account => account !== this.#open?.from)
     const drafts: Draft[] = []
     while (drafts.length < count) {
-      this.#open ??= this.#begin(chance, idle.shift())
+      this.#open ??= this.#beginSequence(chance, idle.shift())
       if (!this.#open) break
       const next = this.#open.drafts.next(this.#open.label)
       if (next.done) {
@@ -53,7 +55,8 @@ export class PaymentProposer {
     return drafts
   }
 
-  #begin(chance: Chance, from: number | undefined) {
+  /** Draws a type, and starts its sequence for the account `from`. Returns undefined without an account or a type. */
+  #beginSequence(chance: Chance, from: number | undefined) {
     if (from === undefined) return undefined
     const type = this.#choice.next(chance, name => sequences.has(name) && !this.#whyLeftOut(name))
     const makeSequence = type && sequences.get(type)
@@ -64,6 +67,7 @@ export class PaymentProposer {
     return { drafts: makeSequence({ type, chance, scripts }), from, label: 0 }
   }
 
+  /** Returns why the type cannot be sent now, or undefined if it can. */
   #whyLeftOut(type: string): string | undefined {
     const ownReason = (name: string) =>
       this.#types.find(each => each.name === name)?.whyLeftOut ?? this.#whyRefused(name)

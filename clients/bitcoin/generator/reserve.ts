@@ -1,4 +1,5 @@
-// Hands out the coins of the starting blocks that neither transfers nor applications use.
+// Hands out spare coins to the transaction generator. They are outputs of the starting blocks (preset/blocks.ts) that
+// neither the workload's transfers nor applications use.
 import type { BitcoinDialect } from '../dialect.ts'
 import { SPARE_COINS, spareCoin } from '../preset/blocks.ts'
 import { readCoin } from '../queries.ts'

@@ -16,6 +16,7 @@ export interface InputSigner {
   taproot(key: PaymentKey, leafHash?: Uint8Array): Uint8Array
 }
 
+/** A lock is an output script, together with the way to spend it. */
 interface Lock {
   readonly output: Uint8Array
   readonly needs?: SoftFork | undefined
@@ -68,6 +69,7 @@ const timeLocked = (least: number, check: number): Condition => ({
   satisfy: sign => [sign(bob)],
 })
 
+/** Returns the lock whose output script is the condition itself. */
 const bare = ({ code, satisfy }: Condition): Lock => ({
   output: code,
   unlock: signer => ({ pushes: satisfy(key => signer.legacy(code, key)) }),
@@ -90,6 +92,7 @@ const inWitnessScriptHash = ({ code, satisfy }: Condition): Lock => ({
   unlock: signer => ({ witness: [...satisfy(key => signer.segwit(code, key)), code] }),
 })
 
+/** Nests a SegWit lock in P2SH. */
 const wrapped = ({ output, needs, unlock }: Lock): Lock => ({
   output: payToScript(output),
   needs,

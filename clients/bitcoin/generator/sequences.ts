@@ -1,5 +1,6 @@
-// The types of generated payments, and the sequence of drafts that exercises each. A sequence begins with the coins of
-// one account and returns them to it. It refers to no other sequence, so `shrink` can remove the rest. Pure.
+// The types of generated payments, and the sequence of *drafts* (payments before they are signed) that exercises each.
+// A sequence begins with the coins of one account and returns them to it. It refers to no other sequence, so `trellis
+// shrink` can remove the rest. Pure.
 import type { Draft } from '../../../api/workload/generator.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'
 import { type InputSettings, UNCONFIRMED_ID } from './notation.ts'
@@ -31,11 +32,13 @@ const HIGH_FEE_RATE = 10
 /** This time is before the starting blocks, in seconds since the epoch. */
 const PAST_TIME = 1_400_000_000
 
+/** A sequence ends by paying its coins back to this script. */
 const HOME: ScriptName = 'anyone-can-spend'
 const signedScripts = scriptNames.filter(name => name !== HOME)
 /** The scripts that take a signature, and can be spent at any time. */
 export const plainScripts = signedScripts.filter(name => !locks[name].lockTime && !locks[name].sequence)
 
+/** Returns the first draft of a sequence, which pays all coins of the account to these scripts. */
 const opening = (outputs: readonly ScriptName[]) => ({ type: PLAIN_TYPE, content: { outputs } })
 const confirmed = (label: number): string => `{${label}.id}`
 const unconfirmed = (label: number): string => `{${label}.${UNCONFIRMED_ID}}`

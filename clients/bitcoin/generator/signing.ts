@@ -1,4 +1,4 @@
-// Builds and signs the transaction of a draft. Pure.
+// Builds and signs the Bitcoin transaction that a *draft* of the generator describes (notation.ts). Pure.
 import { schnorr, secp256k1 } from '@noble/curves/secp256k1.js'
 import { opcodes, script, Transaction } from 'bitcoinjs-lib'
 import { ImpossibleDraft } from '../../generator/ledger.ts'
@@ -62,6 +62,7 @@ export function signPayment(inputs: readonly PaymentInput[], { outputs, feeRate,
   return { id, raw: transaction.toHex(), coins }
 }
 
+/** Sets the input script and the witness of every input. */
 function unlockInputs(
   transaction: Transaction,
   inputs: readonly PaymentInput[],
@@ -74,6 +75,7 @@ function unlockInputs(
   }
 }
 
+/** Returns the signer of the input at `index`, which signs with that input's sighash type. */
 function signerOf(
   transaction: Transaction,
   inputs: readonly PaymentInput[],

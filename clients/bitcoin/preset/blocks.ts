@@ -111,6 +111,7 @@ export function startingBlock(height: number, previous: string): Block {
   )
 }
 
+/** Returns the outputs of a starting block's coinbase. Only the first two blocks have coins of any value. */
 function startingOutputs(height: number): Transaction['outs'] {
   const free = (length: number, value: bigint) => Array.from({ length }, () => ({ script: toAnybody, value }))
   if (height === 1) return free(SMALL_COINS, SMALL_VALUE)
@@ -157,6 +158,7 @@ const startingCoinbase = (height: number) =>
 /** Returns the bytes of a hash in the order in which blocks and transactions contain them. */
 export const hashBytes = (hash: string): Uint8Array => Buffer.from(hash, 'hex').reverse()
 
+/** Builds a block, and finds its nonce. The coinbase has `extra` in its input script, and pays to `outputs`. */
 function mineBlock(template: BlockTemplate, extra: Uint8Array, outputs: Transaction['outs']): Block {
   const { previous, height, version, bits, seconds, transactions, commitment } = template
   const coinbase = new Transaction()

@@ -54,6 +54,7 @@ interface Libp2pSwitch {
 /** Without this file a validator could sign a second block of a height. */
 const LAST_SIGNATURE = 'data/priv_validator_state.json'
 
+/** These arguments select the variant of kvstore that keeps its state on disk. */
 const STORED = ['--proxy_app', 'persistent_kvstore']
 /** With these timeouts, a proposal still arrives in time if its validator is one block's votes behind the others. */
 const SHORT_TIMEOUTS = {
@@ -65,6 +66,7 @@ const SHORT_TIMEOUTS = {
   timeout_precommit_delta: '50ms',
 }
 
+/** Returns whether the settings give `proxy_app` a value other than the built-in kvstore or e2e. */
 const namesOtherApplication = (settings: object): boolean =>
   /proxy[_-]app(?!\W+((persistent_)?kvstore|e2e)\b)/.test(JSON.stringify(settings))
 

@@ -33,6 +33,7 @@ const FUNDING_BLOCKS = 20
 const MAX_FUNDINGS = 3
 const FIRST_PAGE = { pagination: { limit: '200' } }
 
+/** The content of a transaction, without its signer, sequence and fee. */
 interface Envelope {
   readonly messages: readonly Any[]
   readonly gas: number
@@ -243,6 +244,9 @@ export class OwnAccounts {
       .map(({ denom, amount }) => ({ denom, amount: BigInt(amount) < most ? amount : String(most) }))
   }
 
+  /**
+   * Returns the fee for this much gas, as a multiple of the fee of one transfer. It is undefined while no fee is known.
+   */
   #feeFor(gas: number): Coin | undefined {
     const transfers = BigInt(Math.ceil(gas / TRANSFER_GAS_LIMIT))
     return this.#fee && { ...this.#fee, amount: String(BigInt(this.#fee.amount) * transfers) }

@@ -76,6 +76,7 @@ export class Application {
     return (await askCometbft(this.calls.target, 'check_tx', { tx: transaction.toBase64() })).log
   }
 
+  /** Returns the protobuf schema, and reads the registered types of each interface. */
   async reflection(): Promise<Reflection> {
     const names = valuesAt(await this.ask(`${INTERFACES}.ListAllInterfaces`), 'interface_names').map(String)
     const implementations = new Map<string, string[]>()

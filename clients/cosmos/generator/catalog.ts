@@ -1,4 +1,5 @@
-// Lists the messages and queries of a chain, and decides which of them the generator leaves out. Pure.
+// Lists the messages and queries of a chain, and decides which of them the generator leaves out. "The file" is the
+// user's Testnet, whose `GeneratorOptions` may include or exclude types. Pure.
 import type { GeneratorOptions, TransactionType } from '../../../api/workload/generator.ts'
 import { explainUnmatched, isTypeExcluded, type KnownType, selectTypes } from '../../generator/options.ts'
 import { ANY, type ProtoField, type ProtoSchema, type ProtoShape, withoutPackage } from './schema.ts'
@@ -71,6 +72,7 @@ const isQuery = (method: string): boolean => /\.\w*Query\w*\.\w+$/.test(method)
 
 const moduleOf = (name: string): string => name.replace(/(\.v\d\w*)?\.[A-Z].*$/, '')
 
+/** Returns the fields of a message that identify objects, including those of its nested messages. */
 function keysOf(schema: ProtoSchema, shape: ProtoShape, around: Surroundings, depth = 0): ValueSlot[] {
   return shape.fields.flatMap(field => {
     if (!isNested(field)) return [slotOf(shape, field, around)].filter(({ isKey }) => isKey)
@@ -80,6 +82,7 @@ function keysOf(schema: ProtoSchema, shape: ProtoShape, around: Surroundings, de
   })
 }
 
+/** Returns the paths of a message's signer fields. If the message declares none, one is guessed from the names. */
 function signersOf(schema: ProtoSchema, shape: ProtoShape, depth = 0): string[] {
   const named = (name: string) => shape.fields.filter(field => field.name === name)
   const isAddress = (field: ProtoField) => slotOf(shape, field, { context: [] }).form === 'account'
@@ -91,6 +94,7 @@ function signersOf(schema: ProtoSchema, shape: ProtoShape, depth = 0): string[] 
   })
 }
 
+/** Returns a call for each method of the chain's services. */
 function callsOf(schema: ProtoSchema): ChainCall[] {
   return [...schema.methods.values()].flatMap(({ name, input: inputName, output }) => {
     const input = schema.shapes.get(inputName)
@@ -99,6 +103,7 @@ function callsOf(schema: ProtoSchema): ChainCall[] {
   })
 }
 
+/** Returns the type of a message, with the reason if the generator leaves it out by default. */
 function knownTypeOf({ name, signers, needsProposal }: ChainMessage, canPropose: boolean): KnownType {
   if (signers.length === 0) return { name, whyLeftOut: 'it does not say who signs it' }
   if (JAILS.test(name)) return { name, whyLeftOut: 'it could jail a validator' }

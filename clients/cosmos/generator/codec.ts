@@ -1,4 +1,5 @@
-// Converts between protobuf and the notation of drafts (docs/guides/transactions.md). Pure.
+// Converts between protobuf and the JSON notation of *drafts*, the generator's transactions and queries before they are
+// signed (docs/guides/transactions.md). Pure.
 import { bech32 } from '@scure/base'
 import protobuf from 'protobufjs'
 import type { Draft, DraftValue } from '../../../api/workload/generator.ts'
@@ -61,6 +62,7 @@ function scaled(text: string, places: number): bigint | undefined {
   return whole ? BigInt(whole + fraction.padEnd(places, '0').slice(0, places)) : undefined
 }
 
+/** Formats a whole number with `places` implied decimal places. It is the inverse of `scaled`. */
 function unscaled(value: bigint, places: number): string {
   const digits = String(value < 0n ? -value : value).padStart(places + 1, '0')
   const fraction = digits.slice(-places).replace(/0+$/, '')
@@ -84,6 +86,7 @@ function integerOf(text: string): string | undefined {
   return String((nanoseconds * PER_SECOND[unit as keyof typeof PER_SECOND]) / PER_SECOND.ns)
 }
 
+/** Reads the text of a bytes field: as hex after `0x`, as bech32 if the field is an address, and else as UTF-8. */
 function bytesOf(text: string, { goType = '' }: ProtoField): Uint8Array {
   if (/^0x([0-9a-f]{2})*$/i.test(text)) return Uint8Array.fromHex(text.slice(2))
   const address = goType.endsWith('Address') && bech32.decodeUnsafe(text)
@@ -162,6 +165,10 @@ export class ProtoCodec {
     })
   }
 
+  /**
+   * Converts one value of a draft into what protobufjs encodes.
+   * @throws ImpossibleDraft if it does not fit the field
+   */
   #toWire(field: ProtoField, value: DraftValue, place: string): unknown {
     const { kind, typeName = '' } = field
     const text = String(value)
@@ -192,6 +199,7 @@ export class ProtoCodec {
     return kind === 'bytes' ? bytesOf(written, field) : written
   }
 
+  /** Converts one value that protobufjs has decoded into the notation of drafts. */
   #fromWire(field: ProtoField, value: unknown, depth: number): DraftValue {
     const { kind, typeName = '', goType = '' } = field
     if (kind === 'message') return this.#nestedFromWire(typeName, value as Uint8Array, depth + 1)
@@ -205,6 +213,7 @@ export class ProtoCodec {
     return isFixedPoint(field) && /^-?\d+$/.test(text) ? unscaled(BigInt(text), DECIMAL_PLACES) : text
   }
 
+  /** Decodes a nested message. An `Any` is unpacked, and a time or a duration becomes a text. */
   #nestedFromWire(typeName: string, bytes: Uint8Array, depth: number): DraftValue {
     const fields = this.decode(typeName, bytes, depth)
     if (typeName === ANY) {

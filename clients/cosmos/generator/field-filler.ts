@@ -1,6 +1,8 @@
-// Fills the fields of one message or query. For each field it lists the possible *sources* of a value, such as a
-// made-up word or an id that the chain has shown, and draws one by the odds that were learned. README.md explains the
-// terms. Pure.
+// Fills the fields of one generated message or query. For each field it lists the possible *sources* of a value, such
+// as a made-up word or an id that the chain has shown in a response or an event, and draws one by the odds that were
+// learned. Each such decision is a *question*, named by the message type and the field. A *slot* is a field with its
+// guessed meaning, and a *subject* is the object on the chain that the message is about, such as an order. README.md
+// has more. Pure.
 import type { DraftValue, GeneratorOptions } from '../../../api/workload/generator.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'
 import { configuredValues } from '../../generator/options.ts'
@@ -88,6 +90,7 @@ function near(text: string, chance: Chance): string | undefined {
   return String(chance.pick([value + 1n, value + 1n, value * 2n, ...below]))
 }
 
+/** Returns the number multiplied or divided by a small factor, or undefined if the text is no whole number. */
 function multiple(text: string, chance: Chance): string | undefined {
   if (!/^\d+$/.test(text)) return undefined
   const value = BigInt(text)
@@ -103,6 +106,10 @@ const asCoins = (coins: readonly DraftValue[]): DraftValue[] =>
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, coin]) => coin)
 
+/**
+ * A *hint* is a value that an error has named. It is tried in a field only if it matches the pattern of the field's
+ * form.
+ */
 const HINT_FORMS: Partial<Record<ValueSlot['form'], RegExp>> = {
   amount: /^\d+$/,
   integer: /^\d+$/,
@@ -113,6 +120,7 @@ const HINT_FORMS: Partial<Record<ValueSlot['form'], RegExp>> = {
 
 const isChoice = (slot: ValueSlot | undefined): boolean => slot?.form === 'enum' || slot?.form === 'flag'
 
+/** Returns whether the source makes a value that cannot be mistaken for the id of a real object. */
 const isNoId = ({ name }: ValueSource): boolean => ['zero', 'huge', 'nothing'].includes(name)
 
 /** Fills the fields of the requested call, and returns them with a list of the decisions that were made. */
@@ -143,10 +151,13 @@ class FieldFiller {
   fill(): Attempt {
     const { call, at, subject, example } = this.#request
     const position = { ...atTopOf(call.input.name), prefix: '', depth: 0, siblings: 1 }
-    const fields = this.#message(call.input, position, example)
+    const fields = this.#fillMessage(call.input, position, example)
     return { call, at, subject, signer: this.#signer, fields, fillings: this.#fillings }
   }
 
+  /**
+   * Returns the index of the account that signs: any account, the maker of the subject, or one that the subject names.
+   */
   #chooseSigner(): number {
     const { call, subject } = this.#request
     const ownField = this.#parts.catalog.messages.get(call.name)?.signers[0]
@@ -167,6 +178,7 @@ class FieldFiller {
     return Number(this.#decide(SIGNER, sources))
   }
 
+  /** Draws one of the sources for the decision at `place`, records the choice, and returns the source's value. */
   #decide(
     place: string,
     sources: readonly ValueSource[],
@@ -190,18 +202,21 @@ class FieldFiller {
     return value
   }
 
+  /** Replaces an id by a reference to the draft that made its object, and returns any other value as it is. */
   #withMaker(slot: ValueSlot | undefined, value: DraftValue | undefined): DraftValue | undefined {
     if (!slot || typeof value !== 'string') return value
     return this.#parts.knowledge.referenceToMaker(this.#request.call.module, slot, value)
   }
 
-  #message(shape: ProtoShape, position: Position, example: MessageFields | undefined): MessageFields {
+  /** Returns values for the fields of a message, which may be nested in another. */
+  #fillMessage(shape: ProtoShape, position: Position, example: MessageFields | undefined): MessageFields {
     const message = this.#parts.catalog.messages.get(shape.name)
     const fields: Record<string, DraftValue> = {}
     for (const field of this.#chooseFields(shape, position, example)) {
       const signerPath = message?.signers.find(path => path.split('.')[0] === field.name)
-      const value = this.#field(shape, field, position, example && { value: example[field.name] })
-      const signed = signerPath === undefined ? value : this.#signed(shape, signerPath, value, message?.needsProposal)
+      const value = this.#fillField(shape, field, position, example && { value: example[field.name] })
+      const signed =
+        signerPath === undefined ? value : this.#withSigner(shape, signerPath, value, message?.needsProposal)
       if (signed !== undefined) fields[field.name] = signed
     }
     return fields
@@ -219,7 +234,12 @@ class FieldFiller {
   }
 
   /** Returns the value for the first field of `path`, with the signer's address written at the end of the path. */
-  #signed(shape: ProtoShape, path: string, value: DraftValue | undefined, isProposed = false): DraftValue | undefined {
+  #withSigner(
+    shape: ProtoShape,
+    path: string,
+    value: DraftValue | undefined,
+    isProposed = false,
+  ): DraftValue | undefined {
     const [name, ...rest] = path.split('.')
     const field = shape.fields.find(each => each.name === name)
     if (!field) return value
@@ -229,11 +249,14 @@ class FieldFiller {
     const list = slotOf(shape, field, { context: [] }).form === 'validator' ? 'operator' : 'account'
     const address = (isProposed && this.#parts.view.modules.get('gov')) || `{${list}.${this.#signer}}`
     const [next = ''] = rest
-    const signed = inner ? { ...others, [next]: this.#signed(inner, rest.join('.'), others[next]) ?? null } : address
+    const signed = inner
+      ? { ...others, [next]: this.#withSigner(inner, rest.join('.'), others[next]) ?? null }
+      : address
     return field.isRepeated ? [signed] : signed
   }
 
-  #field(shape: ProtoShape, field: ProtoField, position: Position, model: Model): DraftValue | undefined {
+  /** Returns the value or the list for a field, or undefined to leave the field out. */
+  #fillField(shape: ProtoShape, field: ProtoField, position: Position, model: Model): DraftValue | undefined {
     const { catalog, options } = this.#parts
     const path = position.prefix + field.name
     if (catalog.messages.get(shape.name)?.signers.includes(field.name)) return undefined
@@ -243,18 +266,24 @@ class FieldFiller {
     // Only the proposals that the file asks for have messages, because a chain without a quorum might pass any other.
     if (shape.name.startsWith('cosmos.gov.') && field.name === 'messages') return undefined
     if (position.depth >= MAX_FIELD_DEPTH || this.#fillings.length >= MAX_FILLINGS) return undefined
-    if (!field.isRepeated) return this.#item(shape, field, position, model)
+    if (!field.isRepeated) return this.#fillItem(shape, field, position, model)
     const models = asItems(model?.value)
-    const length = model && this.#keeps(position) ? models.length : this.#chooseLength(field, path)
+    const length = model && this.#keepsExample(position) ? models.length : this.#chooseLength(field, path)
     const items = Array.from({ length }, (_, index) => {
       const value = models[index]
-      return this.#item(shape, field, { ...position, siblings: length }, value === undefined ? undefined : { value })
+      return this.#fillItem(
+        shape,
+        field,
+        { ...position, siblings: length },
+        value === undefined ? undefined : { value },
+      )
     }).filter(item => item !== undefined)
     if (items.length === 0) return undefined
     return isCoin(field.typeName) ? asCoins(items) : items
   }
 
-  #keeps({ isParameter }: Position): boolean {
+  /** Draws whether a field keeps the value that it has in the example. */
+  #keepsExample({ isParameter }: Position): boolean {
     if (this.#request.correction) return true
     return this.#chance.is(isParameter ? KEPT_SHARE.ofParameters : KEPT_SHARE.ofExample)
   }
@@ -271,8 +300,9 @@ class FieldFiller {
     return Number(this.#decide(`${path} length`, lengths, { list: name }))
   }
 
-  #item(shape: ProtoShape, field: ProtoField, position: Position, model: Model): DraftValue | undefined {
-    if (isNested(field)) return this.#nested(field, position, model)
+  /** Returns the value of a single field, or one item of a list. */
+  #fillItem(shape: ProtoShape, field: ProtoField, position: Position, model: Model): DraftValue | undefined {
+    if (isNested(field)) return this.#fillNested(field, position, model)
     const slot = slotOf(shape, field, position)
     const path = position.prefix + field.name
     const { call, correction } = this.#request
@@ -286,7 +316,7 @@ class FieldFiller {
     const isId = slot.isKey || this.#parts.knowledge.hasIdsFor(call.module, slot)
     const isForeign = !correction && !position.isParameter && (isId || refersToDraft(model?.value))
     const isVaried = !correction && !position.isParameter && isChoice(slot) && this.#chance.is(0.5)
-    const isKept = model && !isForeign && !isVaried && this.#keeps(position)
+    const isKept = model && !isForeign && !isVaried && this.#keepsExample(position)
     const value = isKept
       ? this.#withMaker(slot, model.value)
       : this.#decide(path, this.#sources(field, slot, position), { slot })
@@ -306,7 +336,8 @@ class FieldFiller {
     ]
   }
 
-  #nested(field: ProtoField, position: Position, model: Model): DraftValue | undefined {
+  /** Returns a nested message, or undefined to leave it out. In a proposal, it starts from the current parameters. */
+  #fillNested(field: ProtoField, position: Position, model: Model): DraftValue | undefined {
     const { catalog, knowledge } = this.#parts
     const path = position.prefix + field.name
     const { typeName = '' } = field
@@ -315,7 +346,7 @@ class FieldFiller {
     const example = parameters ?? model?.value
     const declaredType = isFields(example) ? typeName : undefined
     const keptType = isTyped(example) ? example['@type'] : declaredType
-    const isKept = parameters !== undefined || (model !== undefined && this.#keeps(position))
+    const isKept = parameters !== undefined || (model !== undefined && this.#keepsExample(position))
     const type = isKept ? keptType : this.#chooseType(field, path)
     const shape = catalog.schema.shapes.get(String(type))
     if (!shape) return undefined
@@ -326,7 +357,7 @@ class FieldFiller {
       siblings: position.siblings,
       isParameter: position.isParameter === true || parameters !== undefined,
     }
-    const fields = this.#message(shape, inner, type === keptType && isFields(example) ? example : undefined)
+    const fields = this.#fillMessage(shape, inner, type === keptType && isFields(example) ? example : undefined)
     return typeName === ANY ? { '@type': shape.name, ...fields } : fields
   }
 
@@ -341,6 +372,9 @@ class FieldFiller {
     return this.#decide(`${path} type`, [...sources, source('nothing', absence, () => undefined)])
   }
 
+  /**
+   * Returns all sources for a simple field: made-up values, known values, hints, and earlier fields of this message.
+   */
   #sources(field: ProtoField, slot: ValueSlot, { siblings, prefix }: Position): ValueSource[] {
     const { catalog, view, knowledge } = this.#parts
     const chance = this.#chance

@@ -1,4 +1,5 @@
-// Keeps generated messages away from the accounts whose balances the transfers of the workload follow. Pure.
+// Finds the addresses of the workload's accounts in generated messages. The generator must not send such a message,
+// because the workload checks the balances of those accounts. Pure.
 import { bech32 } from '@scure/base'
 import type { DraftValue } from '../../../api/workload/generator.ts'
 

@@ -32,6 +32,10 @@ interface CosmosGeneratorParts {
   readonly voters: readonly OperatorVote[]
 }
 
+/**
+ * Reads the chain's message types and funds its own accounts in `prepare`, which the caller repeats until the state is
+ * `ready`. The other methods throw before that.
+ */
 export class CosmosGenerator implements TransactionGenerator {
   readonly #parts: CosmosGeneratorParts
   #application: Application | undefined
@@ -80,7 +84,7 @@ export class CosmosGenerator implements TransactionGenerator {
     return this.#session
   }
 
-  /** Reads what the chain takes. Returns the reason as a string if that cannot be found out. */
+  /** Reads which messages and queries the chain takes. Returns the reason as a string if the generator cannot work. */
   async #learn({ funder, options }: GeneratorRequest): Promise<SessionParts | string> {
     const { calls, accounts: given, gasPrice, voters } = this.#parts
     const account = given[funder]

@@ -1,5 +1,7 @@
-// Scripts for the handshakes and packets of IBC, which need proofs. The other end is the chain itself, or an imaginary
-// chain. Pure.
+// Fixed sequences of messages (see scripts.ts) for the handshakes and packets of IBC, which need proofs. The other end
+// is the chain itself, or an *imaginary chain* that exists only in the proofs. Each `yield` sends a transaction and
+// returns its label, and a placeholder such as `{12.channel_id}` stands for a value in the response or the events of
+// transaction 12. Pure.
 import type { MessageFields } from './codec.ts'
 import { ImaginaryChain, STORE } from './imaginary-chain.ts'
 import { type MessageScript, type ScriptParts, step } from './scripts.ts'

@@ -86,6 +86,7 @@ export class ImaginaryChain {
     return { header, height: { revision_height: String(this.#height) }, proof }
   }
 
+  /** Returns the header of the current height, with the commit of the only validator. */
   #signedHeader(appHash: Uint8Array): MessageFields {
     const encode = (typeName: string, fields: MessageFields) => this.#codec.encode(typeName, fields)
     const height = String(this.#height)

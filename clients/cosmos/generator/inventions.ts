@@ -1,5 +1,6 @@
-// Lists the ways to make up a value for a field. Each is a *source* with a weight, which says how often it is tried
-// before anything was learned. Pure.
+// Lists the ways to make up a value for a field of a generated message. Each is a *source* with a weight, which says
+// how often field-filler.ts tries it before anything was learned. A value may be a placeholder, such as `{account.3}`
+// or `{now+5s}`, which is filled in when the message is signed. Pure.
 import type { Coin } from '@cosmjs/proto-signing'
 import { bech32 } from '@scure/base'
 import type { DraftValue } from '../../../api/workload/generator.ts'
@@ -149,6 +150,7 @@ export function boundsOf(field: ProtoField): ValueSource[] {
   ]
 }
 
+/** Returns the sources for numbers at which modules tend to fail: zero, huge and negative ones. */
 const edges = ({ chance, field }: Occasion): ValueSource[] => [
   source('zero', 0.15, () => '0'),
   source('huge', 0.1, () => String(chance.pick(edgesOf(field)))),

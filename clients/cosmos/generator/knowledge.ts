@@ -1,5 +1,8 @@
 // Stores what the generator has learned from the answers of the chain: known values, examples that worked, hints from
-// errors, and the odds of each source. README.md explains the terms. Pure.
+// errors, and the odds of each *source*, which is a way to choose a value. A transaction *shows* the values in its
+// response and events, and later drafts refer to them as in `{12.order_id}`. A *slot* is a field with its guessed
+// meaning, a *question* names the decision for one field, and a *subject* is an object on the chain, such as an order.
+// README.md has more. Pure.
 import { RecentMap } from '../../../foundation/bounded-map.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'
 import { ValuePool } from '../../generator/value-pool.ts'
@@ -143,6 +146,7 @@ export class Knowledge {
     return this.#slots.get(module) ?? []
   }
 
+  /** Draws one of the values that the module has shown under this qualified name. */
   pickValue(module: string, name: string, chance: Chance): string | undefined {
     return this.#values.pick(`${module} ${name}`, chance)
   }
@@ -194,6 +198,7 @@ export class Knowledge {
     return this.#firstIds.values(`${module} ${id}`).find(first => affinity(slot, first) >= least)?.text ?? text
   }
 
+  /** Returns how well the best of the ids that the module has shown suits the slot, from 0 to 1. */
   #bestIdAffinity(module: string, slot: ValueSlot): number {
     const shown = [...(this.#shownIds.get(module) ?? [])]
     return Math.max(0, ...shown.map(([, seen]) => affinity(slot, seen)))
@@ -304,6 +309,7 @@ export class Knowledge {
     }
   }
 
+  /** Stores the values, so that any later message of the module can use them. */
   #keepValues(module: string, facts: readonly KnownValue[]): void {
     const slots = this.#slots.getOrInsertComputed(module, () => new RecentMap(MAX_NAMES_PER_MODULE))
     for (const fact of facts) {

@@ -71,6 +71,7 @@ export class Odds {
     return pickWeighted(chance, alternatives, ({ name, weight }) => weight * this.factorOf({ question, name }))
   }
 
+  /** Counts the result of one try. `blamed` is a failure whose error names the field that the decision was about. */
   note({ question, name }: OddsDecision, result: 'succeeded' | 'failed' | 'blamed'): void {
     for (const key of [question, `${question} ${name}`]) {
       const tally = this.#tallies.get(key) ?? { tries: 0, successes: 0, blames: 0 }

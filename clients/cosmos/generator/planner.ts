@@ -1,5 +1,7 @@
-// Decides which transactions, simulations and queries come next, and learns from what became of them. A *plan* is a
-// draft that has no label yet. README.md explains the other terms. Pure.
+// Decides which transactions, simulations and queries come next, and learns from what became of them. A *draft* is one
+// of these before it is signed, and a *plan* is a draft that has no label (its number in the run) yet. An *attempt* is
+// one message with filled fields, and its *subject* is the object on the chain that it is about, such as an order. A
+// *script* is a fixed sequence of messages. README.md explains the other terms. Pure.
 import type { Coin } from '@cosmjs/proto-signing'
 import type { Draft, ProposalRequest } from '../../../api/workload/generator.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
@@ -179,6 +181,7 @@ export class MessagePlanner {
     this.#firstQueries = first.toSorted((a, b) => Number(isStandard(a.name)) - Number(isStandard(b.name)))
   }
 
+  /** Returns the next drafts: at most `count` transactions, with queries and simulations between them. */
   propose({ seed, count, firstLabel }: ProposalRequest, moment: PlanMoment): Draft[] {
     const chance = new Chance(seed)
     this.#chance = chance
@@ -239,6 +242,7 @@ export class MessagePlanner {
     else this.#enqueue({ ...plan, script: { steps, account, triesLeft: triesLeft - spent } })
   }
 
+  /** Records the values that the draft has shown, and plans what follows it, such as the next step of its subject. */
   #learnFromSuccess(plan: Plan, label: number, { filled, shown }: DraftReport): void {
     const { knowledge } = this.#parts
     const chance = this.#chance
@@ -278,7 +282,7 @@ export class MessagePlanner {
     if (atBound === undefined) return false
     this.#boundTries.noteSent(atBound)
     const correction = { amounts: new Map(), atBound, newKeys: chosenKeysOf(worked, made) }
-    this.#enqueue({ ...planOf(this.#attempt(call, { subject, example, signer, correction })), correction })
+    this.#enqueue({ ...planOf(this.#makeAttempt(call, { subject, example, signer, correction })), correction })
     return true
   }
 
@@ -301,7 +305,7 @@ export class MessagePlanner {
     const isNews = attempts.some(({ call }) => !this.#types.hasSucceeded(call.name))
     if (!isNews && !this.#chance.is(0.2)) return
     const user = !isNews && subject && !subject.isReal ? this.#chooseStep(subject, this.#sendableMessages()) : undefined
-    const uses = user ? [this.#attempt(user, { subject, signer: from })] : []
+    const uses = user ? [this.#makeAttempt(user, { subject, signer: from })] : []
     this.#enqueue({ from, attempts: [...attempts, ...uses] })
   }
 
@@ -318,8 +322,8 @@ export class MessagePlanner {
     const action = chance.is(0.5) ? 'query' : 'simulate'
     const observers = action === 'query' ? [...this.#queries.values()] : this.#sendableMessages()
     const observer = chance.is(OBSERVED_SHARE) ? this.#chooseStep(subject, observers) : undefined
-    if (observer) this.#enqueue({ ...planOf(this.#attempt(observer, { subject })), action })
-    this.#planAround(this.#attempt(type, { subject }))
+    if (observer) this.#enqueue({ ...planOf(this.#makeAttempt(observer, { subject })), action })
+    this.#planAround(this.#makeAttempt(type, { subject }))
   }
 
   /** Chooses a call that names the subject. It prefers the messages that have seldom succeeded. */
@@ -337,6 +341,7 @@ export class MessagePlanner {
     return [...this.#parts.catalog.messages.values()].filter(({ needsProposal }) => !needsProposal)
   }
 
+  /** Records the failure, and raises the gas or plans a corrected message if the error suggests that. */
   #learnFromError(plan: Plan, label: number, { error, filled }: DraftReport & { error: string }): void {
     const { knowledge } = this.#parts
     const { attempts } = plan
@@ -364,7 +369,7 @@ export class MessagePlanner {
     if (!correction || !isCorrectable || !this.#chance.is(CORRECTED_SHARE)) return
     const { call, subject, fields: example } = failed
     const signer = correction.signer ?? failed.signer
-    this.#enqueue({ ...planOf(this.#attempt(call, { subject, example, signer, correction })), correction })
+    this.#enqueue({ ...planOf(this.#makeAttempt(call, { subject, example, signer, correction })), correction })
   }
 
   /** Keeps the answer to a query of parameters, from which proposals start. */
@@ -376,6 +381,7 @@ export class MessagePlanner {
     return this.#gas.get(name) ?? MESSAGE_GAS
   }
 
+  /** Turns a plan into its draft. A plan that is to be rolled back ends with a transfer that exceeds any balance. */
   #draftOf(plan: Plan, label: number, { stakePerMessage }: PlanMoment): Draft {
     const { action, from, attempts, isRolledBack, settings } = plan
     const [first] = attempts
@@ -401,6 +407,7 @@ export class MessagePlanner {
     this.#queue.push(...plans.slice(0, Math.max(0, MAX_QUEUED_PLANS - this.#queue.length)))
   }
 
+  /** Draws a message type. It prefers the chain's own modules, and the types with few successes. */
   #chooseType(isPossible: (message: ChainMessage) => boolean): ChainMessage | undefined {
     const { messages } = this.#parts.catalog
     const { subjects } = this.#parts.knowledge
@@ -420,7 +427,8 @@ export class MessagePlanner {
     return messages.get(isRarer ? second : first)
   }
 
-  #attempt(call: ChainCall, request: Omit<FillRequest, 'call' | 'at'> = {}): Attempt {
+  /** Fills the fields of a call. A subject and an example may be drawn unless the request gives them. */
+  #makeAttempt(call: ChainCall, request: Omit<FillRequest, 'call' | 'at'> = {}): Attempt {
     const { subjects, examples } = this.#parts.knowledge
     const chance = this.#chance
     const subject = request.subject ?? (chance.is(0.88) ? subjects.choose(chance, call, this.#now) : undefined)
@@ -433,17 +441,18 @@ export class MessagePlanner {
     const wantsOwn = this.#chance.is(OWN_SHARE)
     const wanted = all.filter(({ name }) => isStandard(name) !== wantsOwn)
     const call: ChainCall | undefined = this.#chance.pick(wanted.length > 0 ? wanted : all)
-    return call ? [{ ...planOf(this.#attempt(call)), action: 'query' }] : []
+    return call ? [{ ...planOf(this.#makeAttempt(call)), action: 'query' }] : []
   }
 
   #planSimulation(): Plan[] {
     const type = this.#chooseType(({ needsProposal }) => !needsProposal)
     if (!type) return []
-    const first = this.#attempt(type)
+    const first = this.#makeAttempt(type)
     const attempts = [first, ...(this.#chance.is(0.15) ? this.#followers(first, 1, first.signer) : [])]
     return [{ action: 'simulate', from: first.signer, attempts }]
   }
 
+  /** Begins a new sequence with a message of a random type, and sometimes starts a script as well. */
   #planTransactions(mayPropose: boolean): void {
     const chance = this.#chance
     const { view, codec } = this.#parts
@@ -453,7 +462,7 @@ export class MessagePlanner {
     if (script) this.#continueScript(script({ chance, view, codec, account, shownBy }), account)
     const type = this.#chooseType(({ needsProposal }) => mayPropose || !needsProposal)
     if (!type) return
-    const first = this.#attempt(type)
+    const first = this.#makeAttempt(type)
     if (type.needsProposal) this.#enqueue({ ...planOf(first), settings: { governance: true } })
     else this.#planAround(first)
   }
@@ -501,9 +510,9 @@ export class MessagePlanner {
     const chance = this.#chance
     const isOpen = this.#parts.knowledge.mayAnybodySend(call)
     return Array.from({ length: chance.pick([1, 2, 2, 3, 4]) }, () => {
-      if (chance.is(0.3)) return this.#attempt(call, { example: fields })
+      if (chance.is(0.3)) return this.#makeAttempt(call, { example: fields })
       const other = chance.is(isOpen ? 0.8 : 0.1) ? otherAccount(chance, signer) : undefined
-      return this.#attempt(call, { example: fields, subject, signer: other })
+      return this.#makeAttempt(call, { example: fields, subject, signer: other })
     })
   }
 
@@ -517,7 +526,7 @@ export class MessagePlanner {
       const type = this.#chooseStep(subject, this.#sendableMessages())
       if (!type) return []
       // The followers' results are credited to the stored subject, and not to the temporary one above.
-      return { ...this.#attempt(type, { subject, signer }), subject: first.subject }
+      return { ...this.#makeAttempt(type, { subject, signer }), subject: first.subject }
     })
   }
 

@@ -1,4 +1,5 @@
-// Takes messages that only governance may send through proposals, for which the operators of the validators vote.
+// Submits the generated messages that only governance may send as proposals, and lets the operators of the validators
+// vote for them. The outcome of such a *draft* (a generated transaction) is that of its proposal.
 import type { DraftOutcome, DraftValue } from '../../../api/workload/generator.ts'
 import { pause } from '../../../foundation/async/pause.ts'
 import type { Application } from './application.ts'
@@ -30,6 +31,7 @@ export class Proposals {
     this.#voters = voters
   }
 
+  /** Returns whether another proposal may be submitted now. */
   get hasRoom(): boolean {
     return this.#awaitingVotes === 0 && this.#open.size < MAX_OPEN
   }

@@ -64,6 +64,7 @@ export interface ProtoField {
   readonly accepts?: string | undefined
 }
 
+/** A shape is a protobuf message type. */
 export interface ProtoShape {
   readonly name: string
   readonly fields: readonly ProtoField[]

@@ -1,5 +1,7 @@
-// Does the I/O of a prepared generator: it signs drafts, runs queries and simulations, finds results in the blocks, and
-// reports them to the planner. README.md explains the terms.
+// Does the I/O of a prepared generator: it signs *drafts* (the transactions that the planner proposes), runs queries
+// and simulations, finds results in the blocks, and reports them to the planner. A draft *shows* the values in its
+// response and events, and the ledger keeps those for the placeholders of later drafts. README.md explains the other
+// terms.
 import { randomUUID } from 'node:crypto'
 import { z } from 'zod'
 import type {
@@ -119,6 +121,7 @@ export class GeneratorSession {
     })
   }
 
+  /** Signs the transactions among the drafts, and runs the queries and simulations. The caller sends what is signed. */
   async carryOut(drafts: readonly Draft[]): Promise<DraftStep[]> {
     const { application, accounts } = this.#parts
     const head = await application.head().catch((error: Error) => error)
@@ -138,12 +141,13 @@ export class GeneratorSession {
       if (previous && !(await this.#isAcceptable(previous, state)))
         return { kind: 'waiting', reason: 'a node has yet to take the last transaction of its account' }
       const sequence = this.#ledger.nextSequence(from ?? 0, state.sequence)
-      const attempt = await this.#transact(draft, { ...state, sequence })
+      const attempt = await this.#signOrSimulate(draft, { ...state, sequence })
       if (attempt.kind === 'signed') unsent.set(from, draft)
       return attempt
     })
   }
 
+  /** Reads the new blocks, and returns the drafts that were executed, refused or lost since the last call. */
   async outcomes(request: OutcomeRequest): Promise<DraftOutcome[]> {
     const { application, accounts } = this.#parts
     const pending = new Map(this.#ledger.pending.map(each => [each.draft.label, each]))
@@ -199,14 +203,14 @@ export class GeneratorSession {
     const { application, catalog } = this.#parts
     const call = catalog.queries.get(type)
     if (!call) throw new ImpossibleDraft(`this chain has no query ${type}, or the file excludes it`)
-    return await this.#ask(label, [content], async () => {
+    return await this.#askAndLearn(label, [content], async () => {
       const answer = await application.ask(type, content)
       this.#planner.noteAnswer(call, answer)
       return [slotValuesOf(catalog.schema, call.output, answer)]
     })
   }
 
-  async #transact(draft: Draft, state: SigningState): Promise<DraftAttempt<TransactionContent>> {
+  async #signOrSimulate(draft: Draft, state: SigningState): Promise<DraftAttempt<TransactionContent>> {
     const { application } = this.#parts
     const content = this.#checked(draft)
     const sign = await this.#signerOf(draft, content)
@@ -221,7 +225,7 @@ export class GeneratorSession {
       if (sequence === undefined) throw error
       return await application.simulate(await sign({ ...state, sequence }))
     }
-    return await this.#ask(draft.label, content.messages, async () =>
+    return await this.#askAndLearn(draft.label, content.messages, async () =>
       shownValuesOf(application.codec, await application.simulate(bytes).catch(withRightSequence)),
     )
   }
@@ -262,7 +266,8 @@ export class GeneratorSession {
     return data
   }
 
-  async #ask(
+  /** Runs a query or a simulation, and reports its result to the planner. It throws if the node does not answer. */
+  async #askAndLearn(
     label: number,
     filled: readonly MessageFields[],
     request: () => Promise<ReturnType<typeof shownValuesOf>>,
@@ -299,6 +304,9 @@ export class GeneratorSession {
     })
   }
 
+  /**
+   * Records the result of a draft in a block, and returns its outcome. A proposal has none until its vote has ended.
+   */
   #settle(
     { draft, detail }: PendingDraft<TransactionContent>,
     result: CometbftTxResult,

@@ -1,5 +1,5 @@
-// Extracts the values that the messages of a transaction *showed* in their responses and events. Later drafts can refer
-// to them. Pure.
+// Extracts the values that the messages of a transaction *showed* in their responses and events. The generator's later
+// transactions can refer to them, as in `{12.order_id}`. Pure.
 import { TxMsgData } from 'cosmjs-types/cosmos/base/abci/v1beta1/abci'
 import { tryParseJson } from '../../../foundation/json/json.ts'
 import type { ShownValues } from '../../generator/ledger.ts'
@@ -29,6 +29,7 @@ function eventsByMessage(events: readonly ChainEvent[]): ChainEvent[][] {
   return groups
 }
 
+/** Returns the simple values among an event's attributes. A coin gives two: its amount and its denomination. */
 function valuesOfEvent({ type, attributes }: ChainEvent): SlotValue[] {
   const context = wordsOfName(withoutPackage(type))
   const valueAt = (path: string, text: string) => ({ ...slotOfText(path, text, context), path, text })
@@ -47,6 +48,7 @@ function valuesOfEvent({ type, attributes }: ChainEvent): SlotValue[] {
   })
 }
 
+/** Returns the values in the response of each message. `data` is that field of the transaction's result, in base64. */
 function valuesOfResponses(codec: ProtoCodec, data: string): SlotValue[][] {
   try {
     return TxMsgData.decode(Uint8Array.fromBase64(data)).msgResponses.map(({ typeUrl, value }) => {

@@ -12,6 +12,7 @@ import {
 } from './schema.ts'
 
 // biome-ignore format: a list of words
+/** The form says what kind of value a field takes. */
 export type ValueForm =
   | 'account' | 'validator' | 'denom' | 'amount' | 'integer' | 'decimal' | 'time' | 'duration' | 'text' | 'bytes' | 'enum' | 'flag'
 
@@ -96,6 +97,7 @@ export const isCoin = (typeName = ''): boolean => /^cosmos\.base\.v1beta1\.(Dec)
 export const isNested = ({ kind, typeName }: ProtoField): boolean =>
   kind === 'message' && typeName !== DURATION && typeName !== TIMESTAMP
 
+/** Guesses the form of a plain string field from its name. */
 function formOfString(name: string): ValueForm {
   const words = wordsOfName(name)
   const last = lastWord(name)
@@ -121,6 +123,7 @@ function formOf({ name, kind, typeName, goType = '', scalar = '' }: ProtoField):
   return kind === 'bytes' ? 'bytes' : formOfString(name)
 }
 
+/** Guesses whether a field identifies an object. */
 function isKeyOf(name: string, form: ValueForm, context: readonly string[]): boolean {
   const last = lastWord(name)
   if (form === 'validator' || form === 'denom') return true

@@ -1,6 +1,7 @@
 // Tracks the *subjects*: objects that transactions have made or changed, such as an order or a delegation, each with
-// its history. A message is filled with the values of one subject, so sequences of messages grow around it. A subject
-// is preferred if the message has not yet been tried after such a history. README.md explains the other terms. Pure.
+// its history. A *call* (a type of message or query) is filled with the values of one subject, so sequences of messages
+// grow around it. A subject is preferred if the call has not yet been tried after such a history. A *key* is a value
+// that identifies an object, and a *fact* is any known value of a subject. README.md explains the other terms. Pure.
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'
 import type { ChainCall } from './catalog.ts'
@@ -130,6 +131,7 @@ function phaseOf({ term: { height, timeMs, span } }: Subject, now: ChainClock): 
   return `${blocks >= span} ${now.timeMs - timeMs >= 1_000 * span}`
 }
 
+/** Adds values to a subject as the newest of their names, within the limits on names and values. */
 function addFacts({ facts, relevance }: Subject, added: readonly KnownValue[]): void {
   relevance.clear()
   for (const fact of added) {
@@ -301,6 +303,7 @@ export class Subjects {
     return identified ?? (isNamed && showsNewKey ? subject : undefined)
   }
 
+  /** Appends the deed to the subject's history, and updates its state, its deadline and its values. */
   #addStep(subject: Subject, { call, at, given, shown, undone }: Deed, hasMadeChild: boolean): void {
     subject.steps = [...subject.steps, undone ? `${undone} ${call.name}` : call.name].slice(-REMEMBERED_STEPS)
     if (!undone) {
@@ -322,12 +325,14 @@ export class Subjects {
     return [...(this.#byModule.get(module) ?? [])].filter(({ isReal }) => isReal)
   }
 
+  /** Counts the result for the subject's circumstances and for its history. */
   #noteResult(call: ChainCall, subject: Subject, at: ChainClock, result: 'succeeded' | 'failed'): void {
     for (const each of circumstancesOf(call, subject, at)) this.#circumstances.note(each, result)
     this.#sequences.note(sequenceOf(call, subject), result)
     subject.failures.set(call.name, result === 'failed' ? 1 + (subject.failures.get(call.name) ?? 0) : 0)
   }
 
+  /** Stores the subject as the newest of its module. */
   #keep(subject: Subject): void {
     const all = this.#byModule.getOrInsert(subject.module, new Set())
     all.delete(subject)

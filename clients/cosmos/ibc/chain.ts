@@ -35,6 +35,7 @@ export class IbcChain {
   readonly #reading = pLimit(1)
   readonly #sending = pLimit(1)
   #readHeight: number | undefined
+  /** The account number and the sequence with which the next transfer is signed. */
   #next: Awaited<ReturnType<IbcState['account']>> | undefined
   #fee: ReturnType<typeof feeAtPrice>
   #denom: string | undefined

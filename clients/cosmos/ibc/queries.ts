@@ -58,6 +58,7 @@ export class IbcState {
     return new Set(commitments.map(({ sequence }) => String(sequence)))
   }
 
+  /** Returns the amount that this chain has locked for the transfers over a channel. */
   async escrow(channel: string, denom: string): Promise<string> {
     const { escrowAddress: address } = await new Tokens(this.#rpc).EscrowAddress(end(channel))
     return (await new Bank(this.#rpc).Balance({ address, denom })).balance?.amount || '0'
@@ -89,6 +90,9 @@ export class IbcState {
     return [{ id: clientId, testnet: this.#testnet, from, to: from + toMs(trustingPeriod) }]
   }
 
+  /**
+   * Returns the id and the state of the light client behind a channel. The state is empty unless it is Tendermint's.
+   */
   async #lightClient(channel: string) {
     const { identifiedClientState } = await new Channels(this.#rpc).ChannelClientState(end(channel))
     if (!identifiedClientState) throw new Error(`${this.#testnet} shows no light client of ${channel}`)

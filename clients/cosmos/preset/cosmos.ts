@@ -41,6 +41,7 @@ const SNAPSHOTS = { 'snapshot-interval': USUAL_SNAPSHOT_INTERVAL, 'snapshot-keep
 const inAppToml = (fields: Fields) => ({ client: { files: { 'config/app.toml': fields } } })
 const EVIDENCE = { evidence: { max_age_num_blocks: '30' } }
 
+/** These are the settings for state sync and pruning that a search may vary. */
 const stateVariations: Variations = {
   sync: { share: '40%', oneOf: { snapshot: { sync: 'snapshot' } } },
   // These values equal `pruning: everything`, which the SDK refuses when snapshots are on.
@@ -127,6 +128,7 @@ export const cosmos: GoPreset<Port> = {
   },
 }
 
+/** Returns the part of a chain's settings from which the setup makes the genesis. */
 function setupInput({
   id,
   genesisTime,

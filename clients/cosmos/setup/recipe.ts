@@ -51,6 +51,11 @@ const KEYRING = ['--keyring-backend', 'test']
 type Validator = CosmosSetup['validators'][number]
 type OperatedValidator = Validator & { readonly operator: string }
 
+/**
+ * Writes the shared files of all nodes into `parts.folder`. It runs the program's `init`, funds the accounts, signs a
+ * gentx for each new validator, and records the `ChainFacts`.
+ * @throws SetupError if the program or the Testnet's settings do not work
+ */
 export const setUpCosmos: Recipe = async parts => {
   const input = parts.input as CosmosSetup
   const { validators, settings, loadKeys } = input

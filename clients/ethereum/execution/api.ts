@@ -1,5 +1,5 @@
-// Reads an execution client for the observer. It is read like any client of Ethereum, but it must also show the blocks
-// that its consensus node has chosen.
+// Reads an execution client, such as geth, for the observer. It is read like any client of Ethereum, but each poll also
+// checks that the client shows the blocks that its consensus layer, Trellis' built-in node, has chosen.
 import type { ChainApi, ChainApiParts } from '../../observer/chain-api.ts'
 import { ethereumApi } from '../api.ts'
 import { prefixedHash } from '../beacon-requests.ts'

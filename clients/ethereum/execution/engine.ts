@@ -118,6 +118,7 @@ export class ExecutionEngine implements ExecutionPort {
     this.#forgetClient()
   }
 
+  /** Returns the answer to a call. @throws ClientRestarted if a fault has ended the client since the last answer */
   async #fromSameClient<T>(call: Promise<T>): Promise<T> {
     const answer = await call
     if (!this.#hasLostClient) return answer
@@ -163,6 +164,7 @@ export class ExecutionEngine implements ExecutionPort {
     return await buildWith(null)
   }
 
+  /** Returns whether the client has the block of this payload. */
   async has(payload: Payload): Promise<boolean> {
     const fields = decodePayload(payload)
     if (fields === undefined) return false
@@ -170,6 +172,7 @@ export class ExecutionEngine implements ExecutionPort {
     return (await this.#rpc.ask(ethereumBlock.nullable(), 'eth_getBlockByHash', fields.blockHash, false)) !== null
   }
 
+  /** Lets the client execute a payload. Returns why it is refused, or undefined if it is valid. */
   async execute(payload: Payload, parent: PayloadOrGenesis): Promise<string | undefined> {
     const fields = decodePayload(payload)
     if (fields === undefined) return 'the body is not an execution payload'
@@ -190,6 +193,7 @@ export class ExecutionEngine implements ExecutionPort {
     return reason
   }
 
+  /** Sends the node's fork choice to the client, unless the client has confirmed that choice already. */
   async choose({ head, justified, finalized }: PayloadChoice): Promise<void> {
     await this.#start()
     const header = await this.#headerOf(head)
@@ -213,6 +217,7 @@ export class ExecutionEngine implements ExecutionPort {
     if (this.chosen && this.detour.isOpen) this.detour = { isOpen: false }
   }
 
+  /** Runs `#confirmHead` once for each start of the client. */
   #start(): Promise<void> {
     this.#started ??= this.#confirmHead()
     return this.#started
@@ -252,6 +257,7 @@ export class ExecutionEngine implements ExecutionPort {
     return (await this.#headerAt(quantity((await firstWhere(2, MAX_HEIGHT, isMissing)) - 1))).blockHash
   }
 
+  /** Calls `engine_newPayload`. If the client lacks a state for that, it makes the parent the head and calls again. */
   async #newPayload(
     { blobHashes, executionRequests, ...fields }: ExecutionPayload,
     parent: PayloadHeader,
@@ -314,5 +320,6 @@ const errorAsRefusal = (answer: PayloadStatus | EthereumError): PayloadStatus =>
 
 const SNAP_SYNC = ', as geth does in snap sync, for which its group needs `sync: snapshot`'
 
+/** Returns why the client has not accepted a block or a fork choice, or undefined if it has. */
 const reasonOf = ({ status, validationError }: PayloadStatus): string | undefined =>
   status === 'VALID' ? undefined : validationError || `it answered ${status}${status === 'SYNCING' ? SNAP_SYNC : ''}`

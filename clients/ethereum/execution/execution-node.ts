@@ -142,6 +142,7 @@ export class ExecutionNode {
     })
   }
 
+  /** Returns the node's block with this hash or height, together with the hash of the payload that it carries. */
   async #findBlock(id: string | number): Promise<CarryingBlock | undefined> {
     const block = await this.#nodeView?.block(id)
     if (!block || block.height === 0) return undefined

@@ -71,6 +71,7 @@ export class PatientRpc {
     )
   }
 
+  /** Calls `send` until it resolves. Once GIVE_UP_AFTER_MS has passed, it calls `giveUp`, which ends the process. */
   async #repeat<T>(method: string, send: () => Promise<T>): Promise<T> {
     const call: Call = { method, since: steadyNow(), error: 'no answer yet' }
     this.#waiting.add(call)

@@ -1,5 +1,6 @@
 // Leads a geth without a state through its snap sync. The node names a block that another geth shows as finalized, as a
-// consensus client does after a checkpoint sync, and geth downloads blocks and state from its own peers (ADR 25).
+// consensus client does after a checkpoint sync, and geth downloads blocks and state from its own peers (ADR 25). The
+// *target* is that block, and the *pivot* is the block somewhat below it whose state geth downloads.
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'
@@ -69,7 +70,7 @@ export class SnapSync {
     this.#stopped.abort()
   }
 
-  /** Returns the height of the target that geth has reached. */
+  /** Announces targets to geth until it has reached one, and returns the height of that target. */
   async #download(askHeight: () => Promise<number>): Promise<number> {
     const { signal } = this.#stopped
     const overdueAt = steadyNow() + OVERDUE_MS
@@ -87,6 +88,9 @@ export class SnapSync {
     }
   }
 
+  /**
+   * Returns the highest finalized block of the other nodes if it is high enough to be a new target, and else `last`.
+   */
   async #nextTarget(last: Target | undefined): Promise<Target | undefined> {
     const { config, nodes, log } = this.#parts
     const least = last ? last.number + RETARGET_BLOCKS : GETH_PIVOT_BLOCKS + 1

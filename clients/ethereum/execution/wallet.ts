@@ -1,5 +1,6 @@
-// The wallet of a node with an execution client. It names blocks as the node does: a payload has the height of the
-// block that carries it, but another hash.
+// The wallet of a built-in node with an execution client. The client knows a block by the hash of its payload, and the
+// node by another hash at the same height. This wallet translates to the node's hashes. During a *detour*, the client's
+// head may differ from the node's (see engine.ts), so the client's answers are not used.
 
 import type { QueryResult } from '../../../api/workload/operations.ts'
 import type { Wallet } from '../../../api/workload/wallet.ts'

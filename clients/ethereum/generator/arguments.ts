@@ -1,4 +1,6 @@
-// Chooses the arguments for the functions of the team's own contracts. Pure.
+// Chooses the arguments for generated calls of the user's own contracts. It prefers values that earlier *drafts*
+// (generated transactions or simulations) have shown in their events or results, and writes those as placeholders such
+// as `{12.orderId}`, where 12 is the draft's label. Pure.
 
 import type { DraftValue, GeneratorOptions } from '../../../api/workload/generator.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'
@@ -38,6 +40,7 @@ const lastWordOf = (name = ''): string => (name.match(/[A-Z]?[a-z]+|[A-Z]+/g)?.a
 
 const isTime = ({ name = '', type }: AbiParameter): boolean => TIME.test(name) && /^uint(?!(8|16|24)$)/.test(type)
 
+/** Returns the keys under which shown values are stored, from the most specific: by name, by last word, and by type. */
 const keysOf = ({ name = '', type }: AbiParameter): string[] => [
   `${type} ${name.replaceAll('_', '').toLowerCase()}`,
   `${type} *${lastWordOf(name)}`,
@@ -61,18 +64,20 @@ export class ArgumentChoice {
     return called.inputs.map(parameter => this.#valueOf(called, parameter, stage))
   }
 
+  /** Returns one of the values that the Testnet gives for the parameter, or else a generated one. */
   #valueOf(called: OwnFunction, parameter: AbiParameter, stage: ArgumentStage): DraftValue {
     const fileValues = configuredValues(this.#options, called.type, parameter.name ?? '')
-    return fileValues?.length ? stage.chance.pick(fileValues) : this.#generated(called, parameter, stage)
+    return fileValues?.length ? stage.chance.pick(fileValues) : this.#generateValue(called, parameter, stage)
   }
 
-  #generated(called: OwnFunction, parameter: AbiParameter, stage: ArgumentStage): DraftValue {
+  /** Returns a value that the parameter suggests, one that a draft has shown, or a new random one. */
+  #generateValue(called: OwnFunction, parameter: AbiParameter, stage: ArgumentStage): DraftValue {
     const { chance } = stage
     const array = arrayOf(parameter)
     if (array) {
       // Lists that belong together must often have the same length.
       const length = Math.min(MAX_FIXED_ITEMS, array.length ?? (chance.is(0.7) ? 2 : chance.whole(0, 4)))
-      return Array.from({ length }, () => this.#generated(called, array.item, stage))
+      return Array.from({ length }, () => this.#generateValue(called, array.item, stage))
     }
     if (parameter.type === 'tuple') return (parameter.components ?? []).map(each => this.#valueOf(called, each, stage))
     if (isTime(parameter) && chance.is(0.8)) return chance.pick(['{now+10s}', '{now+1h}', '{now+1h}'])
@@ -97,6 +102,7 @@ function likelyValueOf(parameter: AbiParameter, stage: ArgumentStage): DraftValu
   return shown && `{${precedent?.label}.${shown.name}}`
 }
 
+/** Returns a random value of a simple ABI type. */
 function newValueOf(type: string, { chance, sender, accounts, contracts }: ArgumentStage): DraftValue {
   const [, kind, size] = /^([a-z]+)(\d*)/.exec(type) ?? []
   const bits = Number(size || 256)

@@ -36,6 +36,7 @@ function refuse(problem: string): never {
   throw new ImpossibleDraft(`content.data ${problem}`)
 }
 
+/** Assembles the words up to the closing bracket, or to the end of the text at depth 0. Returns hex without `0x`. */
 function assembleBlock(words: Iterator<string>, depth: number): string {
   if (depth > MAX_NESTING) refuse(`has more than ${MAX_NESTING} levels of brackets`)
   const pieces: Piece[] = []
@@ -76,6 +77,7 @@ function assembleBlock(words: Iterator<string>, depth: number): string {
   return pieces.map(piece => (typeof piece === 'string' ? piece : positionOf(piece.label))).join('')
 }
 
+/** Returns the bytes of one instruction, number or hex literal, in hex without `0x`. */
 function bytesOf(word: string): string {
   const byte = opcodeBytes.get(word)
   if (byte !== undefined) return hexOf(byte, 1)

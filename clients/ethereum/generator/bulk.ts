@@ -22,6 +22,10 @@ const CREATION_FACTOR = 3n
  */
 const MAX_RISE = 16n
 
+/**
+ * Returns a filler that sends from the account `from`. A *light* transaction pays that account itself, and a *heavy*
+ * one burns a large share of a block's gas.
+ */
 export async function ethereumFiller(rpc: BatchingRpc, from: EthereumAccount, metricsUrl?: string): Promise<Filler> {
   const sender = new EthereumSender(rpc)
   const hasOverflowed = watchOverflow(rpc, metricsUrl)

@@ -1,4 +1,5 @@
-// The content of a draft for an EVM chain. docs/guides/transactions.md describes the fields. Pure.
+// The schema of the content of a *draft* for an EVM chain. A draft is a generated transaction or simulation before it
+// is signed. docs/guides/transactions.md describes the fields. Pure.
 
 import { z } from 'zod'
 import type { Draft } from '../../../api/workload/generator.ts'

@@ -1,8 +1,13 @@
-// The contracts that stay on the chain, so that later drafts can call them. Pure.
+// The code of the contracts that the generator deploys, so that its later transactions (*drafts*) can call them. The
+// code is in the notation of assembly.ts. Pure.
 
 import type { EthereumContent } from './content.ts'
 import { creationOf, LOG_CHECKSUM, type ProgramWriter } from './programs.ts'
 
+/**
+ * A `program` runs random code, a `store` writes ranges of slots, a `mortal` destroys itself when it is called, and a
+ * `factory` creates and destroys mortals.
+ */
 export type ContractRole = 'program' | 'store' | 'mortal' | 'factory'
 
 /** A store contract has this many ranges of `STORE_SLOTS` slots. */

@@ -1,4 +1,5 @@
-// Decides what the `type` of a transaction or a simulation calls. Pure.
+// Decides whether a *draft*, which is a generated transaction or simulation, calls a function of the user's own
+// contracts. The draft's `type` names that function, as in `Token.transfer`. Pure.
 
 import { didYouMean, nearestNames } from '../../../api/parsing/explain.ts'
 import { ImpossibleDraft } from '../../generator/ledger.ts'

@@ -54,6 +54,7 @@ export class ChainFeatures {
     this.#accounts = accounts
   }
 
+  /** Returns why the chain cannot be assumed to have the feature, or undefined if it has it. */
   whyLacking(feature: string): string | undefined {
     return this.#findings.has(feature) ? this.#findings.get(feature) : 'it has not been tried'
   }
@@ -92,6 +93,7 @@ export class ChainFeatures {
     if (!this.#hasTriedEnvelopes) await this.#tryEnvelopes(terms)
   }
 
+  /** Probes a feature unless it is known to exist. `findLack` returns why the chain lacks it, or undefined. */
   async #try(feature: string, findLack: () => Promise<string | undefined>): Promise<void> {
     if (this.has(feature)) return
     const lack = await findLack()
@@ -99,6 +101,7 @@ export class ChainFeatures {
     if (lack === undefined) this.#hasTriedEnvelopes = false
   }
 
+  /** Sets `gasScale` from the node's estimates for a transfer and for a creation. */
   async #measureGas(): Promise<void> {
     const from = this.#accounts.treasury.address
     const estimate = (fields: object) => unlessRefused(this.#rpc.ask(amount, 'eth_estimateGas', { from, ...fields }))

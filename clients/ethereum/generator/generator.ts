@@ -58,6 +58,9 @@ export class EthereumGenerator implements TransactionGenerator {
     this.#workload = workloadAccountsOf(client)
   }
 
+  /**
+   * Takes the next step to fund the accounts and probe the chain. The caller repeats it while the state is `waiting`.
+   */
   async prepare(request: GeneratorRequest): Promise<GeneratorPreparation> {
     if (this.#session) return { state: 'ready', types: this.#session.types }
     const { senders, contract, treasury } = this.#workload
@@ -93,15 +96,15 @@ export class EthereumGenerator implements TransactionGenerator {
   }
 
   async propose(request: ProposalRequest) {
-    return this.#ready().propose(request)
+    return this.#preparedSession().propose(request)
   }
 
   async carryOut(drafts: readonly Draft[]) {
-    return await this.#ready().carryOut(drafts)
+    return await this.#preparedSession().carryOut(drafts)
   }
 
   async outcomes(request: OutcomeRequest) {
-    return await this.#ready().outcomes(request)
+    return await this.#preparedSession().outcomes(request)
   }
 
   async fill(request: FillerRequest) {
@@ -111,6 +114,7 @@ export class EthereumGenerator implements TransactionGenerator {
     return await this.#filling.fill(request)
   }
 
+  /** Derives the generator's accounts, and decides who funds them: the workload's `funder`, or the user's accounts. */
   async #begin(funder: EthereumAccount, { price }: GasOffer, { maySpend }: GeneratorRequest): Promise<GeneratorStart> {
     const accounts = new GeneratorAccounts(funder)
     // Unless the genesis has funded it, the funder has only what the wallet needs for transfers.
@@ -124,7 +128,7 @@ export class EthereumGenerator implements TransactionGenerator {
     }
   }
 
-  #ready(): EthereumSession {
+  #preparedSession(): EthereumSession {
     if (!this.#session) throw new Error('the generator has not been prepared')
     return this.#session
   }

@@ -1,4 +1,4 @@
-// Chooses the nonce of a draft. Pure.
+// Chooses the nonce of a *draft*, which is a generated transaction before it is signed. Pure.
 
 import { ImpossibleDraft } from '../../generator/ledger.ts'
 import type { EthereumContent } from './content.ts'

@@ -1,4 +1,5 @@
-// Chooses who calls a function of the team's own contracts, at which address, and with what. Pure.
+// Chooses who calls a function of the user's own contracts, at which address, and with which arguments. It learns from
+// the values in the events and results of earlier *drafts*, which are generated transactions or simulations. Pure.
 
 import type { Draft, GeneratorOptions } from '../../../api/workload/generator.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'

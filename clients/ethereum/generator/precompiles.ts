@@ -45,11 +45,13 @@ const blsG1 = multiplesOf<bigint>(bls12_381.G1.Point.BASE, value => hexOf(value,
 const blsG2 = multiplesOf<Pair>(bls12_381.G2.Point.BASE, ({ c0, c1 }) => hexOf(c0, 64) + hexOf(c1, 64))
 
 const factorOf = (chance: Chance): number => chance.whole(-MAX_MULTIPLE, MAX_MULTIPLE)
+/** Returns a maker of inputs for an addition in this group: two points. */
 const sumIn = (group: Group) => (chance: Chance) => group(factorOf(chance)) + group(factorOf(chance))
+/** Returns a maker of inputs for a multiplication in this group: up to `most` pairs of a point and a scalar. */
 const productsIn = (group: Group, most: number) => (chance: Chance) =>
   several(chance, 1, most, () => group(factorOf(chance)) + numberOf(chance, 32)).join('')
 
-/** The product of the two pairings is 1 in half of the cases. */
+/** Returns a maker of inputs for a pairing check of two pairs. Their product is 1 in about half of the cases. */
 const pairingsOf = (first: Group, second: Group) => (chance: Chance) => {
   const a = factorOf(chance)
   const b = factorOf(chance)

@@ -120,6 +120,7 @@ export class ProgramWriter {
     return several(this.#chance, 1, most, () => this.#statement(depth)).join(' ')
   }
 
+  /** Returns one random statement. Loops and branches are nested in it at most `depth` deep. */
   #statement(depth: number): string {
     const chance = this.#chance
     if (depth > 0 && chance.is(0.05)) return this.loop(chance.whole(1, 5), this.#statements(3, depth - 1))
@@ -133,11 +134,13 @@ export class ProgramWriter {
     return this.#statementOf(chance.pick(this.#opcodes.filter(({ isOrdinary }) => isOrdinary)))
   }
 
+  /** Returns a statement that runs the instruction, and adds its result to the checksum if it has one. */
   #statementOf(opcode: Opcode): string {
     const applied = this.#apply(opcode, MAX_EXPRESSION_DEPTH)
     return opcode.results > 0 ? `${applied} ADD` : applied
   }
 
+  /** Returns code that pushes random operands and runs the instruction. */
   #apply({ name, operands }: Opcode, depth: number): string {
     return [...[...operands].map(kind => this.#operand(kind, depth)).reverse(), name].join(' ')
   }

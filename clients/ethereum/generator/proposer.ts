@@ -1,4 +1,6 @@
-// Chooses the next drafts, from the features of the chain and from what earlier drafts have left there. Pure.
+// Chooses the next *drafts* for an EVM chain: the transactions, simulations and queries that the generator will sign or
+// ask. It goes by the features of the chain, and by the contracts that earlier drafts have left there. A *scenario*
+// writes the drafts for one type of transaction, and a *label* is the number of a draft in the run. Pure.
 
 import type { Draft, GeneratorOptions, ProposalRequest, TransactionType } from '../../../api/workload/generator.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
@@ -116,6 +118,7 @@ export class DraftProposer {
     if (role) this.#contracts.add(role, `{${label}.contract}`)
   }
 
+  /** Notes that the node does not serve this JSON-RPC method, so that it is not proposed again. */
   noteMissing(method: string): void {
     this.#missingMethods.add(method)
   }
@@ -158,6 +161,7 @@ export class DraftProposer {
     return [...planned, ...this.#requestsAfter(planned, chance)]
   }
 
+  /** Runs a scenario for the account `from`, and returns the drafts that it has written. */
   #play(scenario: Scenario, turn: { label: number; from: number; chance: Chance; room: ProposalRoom }): PlannedDraft[] {
     const { label, from, chance, room } = turn
     const planned: PlannedDraft[] = []
@@ -190,7 +194,10 @@ export class DraftProposer {
     return planned
   }
 
-  /** Returns a few addresses, so that a draft needs few others and often meets one twice. */
+  /**
+   * Returns the addresses that a scenario may call and pay. They are few, so that a draft depends on few other drafts,
+   * and often uses one address twice.
+   */
   #targets(chance: Chance): string[] {
     const present = precompiles.filter(({ name }) => this.#features.has(name) && !this.#excluded.has(name))
     const others = [chance.pick(present)?.address, this.#contracts.pick('program', chance)]

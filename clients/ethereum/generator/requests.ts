@@ -1,4 +1,4 @@
-// The queries and simulations that drafts can make. Pure.
+// Lists the JSON-RPC queries and simulations that the transaction generator can make, with their parameters. Pure.
 
 import type { DraftValue } from '../../../api/workload/generator.ts'
 import type { Chance } from '../../../foundation/math/chance.ts'

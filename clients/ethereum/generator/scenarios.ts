@@ -1,4 +1,5 @@
-// Lists the types of generated transactions. Each has a *scenario*, which writes the drafts that exercise it. Pure.
+// Lists the types of generated transactions for EVM chains. Each has a *scenario*, which writes the *drafts* (unsigned
+// transactions) that exercise it. Code is in the notation of assembly.ts, and programs.ts explains its checksum. Pure.
 
 import type { Chance } from '../../../foundation/math/chance.ts'
 import { type AccountRole, accountRoles } from './accounts.ts'
@@ -93,6 +94,7 @@ const precompileScenario = ({ name, address, validInput }: Precompile): Scenario
   },
 })
 
+/** Sends a call that writes some slots of a store contract, and leaves the value `last` in them. */
 function writeRange(stage: ScenarioStage, last: number): void {
   const { chance } = stage
   const first = STORE_SLOTS * chance.whole(0, STORE_RANGES - 1)
@@ -100,6 +102,7 @@ function writeRange(stage: ScenarioStage, last: number): void {
   stage.send({ to: stage.contract('store'), data, gas: STORE_SLOTS * 45_000 })
 }
 
+/** Sends a program of nested calls, each of which finishes with one of `ends`. */
 function nest(stage: ScenarioStage, ends: readonly string[]): void {
   const { chance, writer } = stage
   const calls = writer.nestedCalls(chance.whole(1, 3), 500_000, () => chance.pick(ends))

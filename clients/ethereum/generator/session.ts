@@ -1,4 +1,6 @@
-// Carries out drafts on a chain whose features are known, and follows them into their blocks.
+// Does the I/O of the generator on an EVM chain whose features are known. A *draft* is a generated transaction, query
+// or simulation. The session signs the transactions, makes the queries and simulations, and reads the receipts. The
+// workload sends what is signed. A draft *shows* the values in its events or its result, and later drafts can use them.
 
 import { setImmediate } from 'node:timers/promises'
 import { z } from 'zod'
@@ -161,6 +163,7 @@ export class EthereumSession {
     this.#state = state
   }
 
+  /** Tries the chain's missing features again from time to time, because a fork may have added them. */
   async #probeAgain(): Promise<void> {
     if (Date.now() < this.#probedAtMs + PROBE_EVERY_MS) return
     this.#probedAtMs = Date.now()
@@ -218,6 +221,7 @@ export class EthereumSession {
     return [this.#ledger.settle({ ...common, result: 'succeeded' }, shown), ...replaced]
   }
 
+  /** Returns the values, together with the indexes of the generator's accounts that occur among them. */
   #showingOf(values: readonly AbiValue[]): DraftShowing {
     const shown = new Set(values.map(({ value }) => value.toLowerCase()))
     const accounts = this.#chain.accounts.all.flatMap(({ address }, index) =>
@@ -226,6 +230,7 @@ export class EthereumSession {
     return { values, accounts }
   }
 
+  /** Gives up the drafts that have waited longer than PATIENCE, and returns their outcomes. */
   #dropOverdue(): DraftOutcome[] {
     const isOverdue = ({ signedAtHeight, detail }: Pending): boolean =>
       this.#state.height > signedAtHeight + PATIENCE.blocks && Date.now() > detail.signedAtMs + PATIENCE.ms
@@ -244,7 +249,7 @@ export class EthereumSession {
   }
 
   async #simulate(draft: Draft): Promise<Attempt> {
-    const { content, data, call } = this.#read(draft)
+    const { content, data, call } = this.#parseDraft(draft)
     const { method = 'eth_call' } = content
     const gas = quantity(this.#gasOf(content, data, content.gas ?? Number(USUAL_GAS)))
     const called = this.#ownContracts.find(draft.type)
@@ -274,7 +279,7 @@ export class EthereumSession {
   }
 
   /** Returns the content, its bytes, and the call as a node takes it for a simulation. @throws ImpossibleDraft */
-  #read(draft: Draft) {
+  #parseDraft(draft: Draft) {
     const content = parseEthereumContent(draft)
     const called = findCalledFunction(this.#ownContracts, draft.type, content)
     const data = called ? encodeCall(called, content.args ?? []) : assemble(content.data ?? '')
@@ -284,14 +289,19 @@ export class EthereumSession {
     return { content, data, value, call: { from, to: content.to, data, value: quantity(value) } }
   }
 
+  /** Returns the gas limit: the intrinsic gas plus `forExecution`, scaled for this chain and capped to fit a block. */
   #gasOf(content: EthereumContent, data: string, forExecution: number): number {
     const gas = intrinsicGasOf(content, data.length / 2 - 1) + forExecution
     return withinBlock(gas * this.#chain.features.gasScale, this.#state)
   }
 
+  /**
+   * Chooses the nonce, the gas and the prices of a draft and signs it, unless it has to wait.
+   * @throws ImpossibleDraft
+   */
   async #sign(draft: Draft): Promise<Attempt> {
     const { rpc, accounts, chainId, firstPrices, features, followed } = this.#chain
-    const { content, data, value, call } = this.#read(draft)
+    const { content, data, value, call } = this.#parseDraft(draft)
     const named = JSON.stringify([content, data]).toLowerCase()
     if (followed.some(address => named.includes(address.slice(2))))
       throw new ImpossibleDraft('it names an account or the contract of the transfers, whose checks it would disturb')
@@ -322,7 +332,7 @@ export class EthereumSession {
       nonce: BigInt(sequence),
       gasLimit: BigInt(gas),
       prices: pricesAt(this.#state, firstPrices, outbids ? OUTBID : 1n),
-      authorizationList: this.#authorize(content, draft.from, sequence),
+      authorizationList: this.#signAuthorizations(content, draft.from, sequence),
       sidecarVersion: features.sidecarVersion,
     }
     const signed = signEthereumTransaction({ ...unsigned, ...this.#flawOf(content, nonces) }, accounts.at(draft.from))
@@ -330,7 +340,8 @@ export class EthereumSession {
     return { kind: 'signed', ...signed, sequence, detail: { envelope, gas, signedAtMs: Date.now() } }
   }
 
-  #authorize({ authorizations = [] }: EthereumContent, sender: number | undefined, sequence: number) {
+  /** Signs the draft's authorizations (EIP-7702), each with the nonce that its account will have by then. */
+  #signAuthorizations({ authorizations = [] }: EthereumContent, sender: number | undefined, sequence: number) {
     const { accounts, chainId } = this.#chain
     const nonces = new Map([[sender, sequence + 1]])
     return authorizations.map(({ account, ...authorization }) => {
@@ -340,6 +351,7 @@ export class EthereumSession {
     })
   }
 
+  /** Returns the fields that make the transaction invalid in the way that the draft asks for, if it asks for one. */
   #flawOf({ flaw }: EthereumContent, { onChain }: AccountNonces): Partial<UnsignedTransaction> {
     const changes = {
       'too-little-gas': { gasLimit: 1_000n },

@@ -1,6 +1,8 @@
 // The contracts that mainnet has at fixed addresses, with the code that their EIPs specify.
 
-/** This maps each address to its code. A client builds no block without the two queues. */
+/**
+ * This maps each address to its code. A client builds no block without the queues of withdrawals and consolidations.
+ */
 export const systemContracts: Readonly<Record<string, string>> = {
   // EIP-4788: roots of beacon blocks
   '0x000F3df6D732807Ef1319fB7B8bB8522d0Beac02':

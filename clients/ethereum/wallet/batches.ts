@@ -58,6 +58,7 @@ export class BatchingRpc {
     return parseResult(schema, method, result)
   }
 
+  /** Splits the calls into batches of reads and batches of writes, and sends them all. */
   #flush(calls: readonly Call[]): void {
     for (const [writes, group] of Map.groupBy(calls, isWrite))
       while (group.length > 0) {
@@ -70,6 +71,10 @@ export class BatchingRpc {
       }
   }
 
+  /**
+   * Sends one batch, and resolves its calls. A batch that is larger than any answered so far is a trial. If the client
+   * refuses a trial, its calls are sent again in smaller batches.
+   */
   async #post(calls: readonly Call[]): Promise<void> {
     const requests = calls.map(({ method, params }, index) => ({ jsonrpc: '2.0', id: index + 1, method, params }))
     const [first] = calls

@@ -94,7 +94,7 @@ export class EthereumFunding {
     const calls = await this.#plan(poor, { funds, cost, price: offer.price, isFirst: nonce === 0n })
     if (calls.some(({ to }) => to)) return await this.#sendAll(treasury, nonce, calls, offer)
     if (poor.length < senders.length) return { state: 'ready', ...paid }
-    const drawn = await this.#draw(offer, cost, request)
+    const drawn = await this.#fundTreasury(offer, cost, request)
     if (drawn.state === 'waiting' || offer.price > 0n) return drawn
     // On a free chain the workload can do without money.
     const created = await this.#sendAll(treasury, nonce, calls, offer)
@@ -135,7 +135,11 @@ export class EthereumFunding {
   }
 
   /** Moves at most a quarter of the richest payer's balance to the treasury. */
-  async #draw(offer: GasOffer, cost: bigint, { budget, sparesUser }: PreparationRequest): Promise<WalletPreparation> {
+  async #fundTreasury(
+    offer: GasOffer,
+    cost: bigint,
+    { budget, sparesUser }: PreparationRequest,
+  ): Promise<WalletPreparation> {
     const sender = this.#sender
     const unlocked = this.#payers ? [] : await unlessRefused(this.#rpc.ask(z.array(z.string()), 'eth_accounts'))
     const payers = (this.#payers ?? unlocked?.map(address => ({ address })) ?? []).slice(0, MAX_PAYERS)

@@ -1,4 +1,5 @@
-// Notices when the mempool of geth or one of its forks is full. They answer a transaction with its hash even then.
+// Notices when the mempool of geth or one of its forks is full. These clients answer a transaction with its hash even
+// when they drop it, so this file reads their metrics, or else looks up recent transactions.
 
 import { z } from 'zod'
 import type { SendResult } from '../../../api/workload/operations.ts'
@@ -33,6 +34,7 @@ export function watchOverflow(rpc: BatchingRpc, metricsUrl: string | undefined):
   let unsampled = 0
   const accepted: string[] = []
 
+  /** Counts how many of these transactions wait in the node's mempool, and how many the node does not know. */
   async function countAtNode(ids: readonly string[]) {
     const answers = await Promise.all(ids.map(id => rpc.ask(knownSchema, 'eth_getTransactionByHash', id)))
     const waiting = answers.filter(answer => answer && !answer.blockNumber).length
@@ -41,6 +43,7 @@ export function watchOverflow(rpc: BatchingRpc, metricsUrl: string | undefined):
     return { waiting, missing: answers.filter(answer => !answer).length }
   }
 
+  /** Takes one sample, as SAMPLE describes. */
   async function looksFull(): Promise<boolean> {
     unsampled = 0
     if ((await countAtNode(accepted.slice(-SAMPLE.size))).missing < SAMPLE.missing) return false
@@ -49,6 +52,7 @@ export function watchOverflow(rpc: BatchingRpc, metricsUrl: string | undefined):
     return showsPool && Math.max(waiting, status?.pending ?? 0) >= SAMPLE.waiting
   }
 
+  /** Updates `hasOverflowed` from the client's metrics, or from a sample if it has none. */
   async function read(): Promise<void> {
     dueAt = Date.now() + READ_EVERY_MS
     const counts = Object.values(selectMetrics(await scrapeClient(metricsUrl), { selectors, withGauges: false }))

@@ -1,5 +1,5 @@
-// Reads receipts, balances, nonces, storage and logs, and works out from the transactions of a block what they must
-// have changed.
+// The reading half of the Ethereum wallet. It answers the workload's queries for receipts, balances, nonces, storage
+// and logs, and works out from the transactions of a block what they must have changed.
 
 import { hash as digest } from 'node:crypto'
 import { z } from 'zod'
@@ -105,13 +105,15 @@ export class EthereumReader {
       if (query.kind === 'lookup') return { ...query, outcome: 'ok', ...(await this.#find(`0x${hashKey(query.id)}`)) }
       if (query.kind === 'events') return { ...query, outcome: 'ok', events: await this.#events(query) }
       const { key, height } = query
-      const value = height === undefined ? this.#read(key, 'latest') : this.#at(height, tag => this.#read(key, tag))
+      const value =
+        height === undefined ? this.#read(key, 'latest') : this.#askAtHeight(height, tag => this.#read(key, tag))
       return { ...query, outcome: 'ok', value: String(await value) }
     } catch (error) {
       return { ...query, ...unknownAfter(error) }
     }
   }
 
+  /** Looks up a transaction, and returns whether the node has it in a block, in its pool or nowhere. */
   async #find(id: string) {
     const { blockHash, blockNumber, status } = (await this.#rpc.ask(maybePlace, 'eth_getTransactionReceipt', id)) ?? {}
     if (blockNumber && blockHash && !ZERO.test(blockHash))
@@ -123,15 +125,19 @@ export class EthereumReader {
     return { found: 'pool', ...(base && price && price < base ? { isUnderpriced: true as const } : {}) } as const
   }
 
+  /** Returns the value of one of the `keys` at the block that `tag` names. */
   #read(key: string, tag: string): Promise<bigint> {
     if (key.startsWith(NONCE)) return this.#rpc.ask(amount, 'eth_getTransactionCount', key.slice(NONCE.length), tag)
     if (!key.startsWith(SLOT)) return this.#rpc.ask(amount, 'eth_getBalance', key, tag)
     return this.#rpc.ask(amount, 'eth_getStorageAt', this.#contract, quantity(Number(key.slice(SLOT.length))), tag)
   }
 
+  /** Returns the logs of the workload's contract in a range of heights. */
   async #events({ fromHeight, toHeight }: Extract<WalletQuery, { kind: 'events' }>) {
     const filter = { address: this.#contract, fromBlock: quantity(fromHeight) }
-    const logs = await this.#at(toHeight, toBlock => this.#rpc.ask(logsSchema, 'eth_getLogs', { ...filter, toBlock }))
+    const logs = await this.#askAtHeight(toHeight, toBlock =>
+      this.#rpc.ask(logsSchema, 'eth_getLogs', { ...filter, toBlock }),
+    )
     return logs
       .filter(({ removed }) => !removed)
       .map(log => ({ id: log.transactionHash, height: log.blockNumber, event: describeLog(log) }))
@@ -141,7 +147,7 @@ export class EthereumReader {
    * Asks about a height, and checks that the node has the same block there before and after. A client may silently
    * answer for its head when the height is beyond it.
    */
-  async #at<T>(height: number, ask: (tag: string) => Promise<T>): Promise<T> {
+  async #askAtHeight<T>(height: number, ask: (tag: string) => Promise<T>): Promise<T> {
     const hashThere = async (): Promise<string> => {
       const [head, block] = await Promise.all([
         this.#rpc.ask(ethereumNumber, 'eth_blockNumber'),
@@ -156,10 +162,11 @@ export class EthereumReader {
     return answer
   }
 
+  /** Returns the effects of a block's transactions, or null if the node lacks the block or its receipts. */
   async results({ hash, height }: BlockRef): Promise<BlockResults | null> {
     const block = await unlessRefused(this.#rpc.ask(blockSchema, 'eth_getBlockByHash', hash, true))
     if (!block) return null
-    const listed = block.transactions.filter(each => !isUnsigned(each) || this.#concerns(each))
+    const listed = block.transactions.filter(each => !isUnsigned(each) || this.#concernsWorkload(each))
     const receipts = listed.length === 0 ? [] : await this.#receipts(hash, listed)
     // A client that is asked by id gives the receipts of its main chain, which may not have this block.
     if (receipts.some(receipt => receipt?.blockHash !== hash)) return null
@@ -167,7 +174,9 @@ export class EthereumReader {
     const isSilentCall = ({ to }: Transaction, index: number) => to === this.#contract && !receiptAt(index).logs?.length
     // Where gas is free, a reorg can put a call before the creation of the contract.
     const readCodeBefore = () =>
-      this.#at(height - 1, tag => this.#rpc.ask(hex, 'eth_getCode', this.#contract, tag)).catch(() => undefined)
+      this.#askAtHeight(height - 1, tag => this.#rpc.ask(hex, 'eth_getCode', this.#contract, tag)).catch(
+        () => undefined,
+      )
     const isEarly = listed.some(isSilentCall) && (await readCodeBefore()) === '0x'
     const transactions = listed.map((each, index) =>
       this.#execution(each, receiptAt(index), block.baseFeePerGas ?? 0n, !(isEarly && isSilentCall(each, index))),
@@ -180,7 +189,7 @@ export class EthereumReader {
     return { ...results, commitments: ethereumCommitments(block, ofWorkload, ofAll) }
   }
 
-  #concerns({ from, to }: Transaction): boolean {
+  #concernsWorkload({ from, to }: Transaction): boolean {
     return this.#senders.has(from) || this.#senders.has(to) || to === this.#contract
   }
 
@@ -266,6 +275,7 @@ function rollupFeeOf(receipt: Receipt): bigint {
   return (l1Fee ?? 0n) + operatorFee + (operatorFeeConstant ?? 0n)
 }
 
+/** Returns the first two 32-byte words of the data. For the workload's contract they are a slot and an amount. */
 const wordsOf = (data: string): bigint[] => [2, 66].map(at => BigInt(`0x${data.slice(at, at + 64).padEnd(64, '0')}`))
 
 const describeAddition = ([slot, added]: readonly bigint[]): string => `Added(${slot}, ${added})`

@@ -38,6 +38,7 @@ function nodeOf(entries: readonly Entry[], depth: number): RLPInput {
   return [...references, null]
 }
 
+/** Returns how a parent refers to a node: by its hash, or by the node itself if that is shorter than a hash. */
 function referenceTo(node: RLPInput): RLPInput {
   const encoded = RLP.encode(node)
   return encoded.length < HASH_BYTES ? node : keccak(encoded)

@@ -105,6 +105,7 @@ export class EthereumWallet implements Wallet {
     return await this.#funding.step(offer, mostGas, request)
   }
 
+  /** Returns the next nonce of each account, or null for an account that cannot pay for a transaction. */
   async cursors(accounts: readonly number[]) {
     const states = accounts.map(index => this.#stateOf(this.#senderAt(index)))
     const [{ offer, mostGas }, ...all] = await Promise.all([this.#quote(), ...states])
@@ -214,6 +215,7 @@ export class EthereumWallet implements Wallet {
     return { balance, nonce }
   }
 
+  /** Returns the present price and gas limits. The result is cached for QUOTE_LASTS_MS. */
   async #quote(): Promise<Quote> {
     const { payloadBytes, isThrifty } = this.#wanted
     const key = `${payloadBytes} ${isThrifty}`
