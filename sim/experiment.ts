@@ -1,4 +1,5 @@
-// What the runner's host does: it starts the nodes, and runs the experiment with the world as its target.
+// Runs one experiment inside the simulation. It starts the simulated nodes, and then runs the ordinary runner against
+// them. The *world* (world.ts) is the set of simulated hosts: one for the runner, and one for each node.
 
 import { createHash } from 'node:crypto'
 import { hasCome, type JoinTime } from '../api/testnet/join-time.ts'
@@ -107,6 +108,7 @@ function targetOf(world: World, job: SimulationJob): ChaosTarget {
   })
 }
 
+/** Waits until the node answers that it is ready. @throws NodeNotReady */
 async function ready({ name, statusUrl }: NodeEndpoint): Promise<void> {
   const limits = { withinMs: READY_WITHIN_MS, maxBytes: 65_536 }
   for (const deadline = Date.now() + READY_WITHIN_MS; Date.now() < deadline; ) {

@@ -73,6 +73,7 @@ function prepare(job: SimulationJob): World {
   return world
 }
 
+/** Runs one job, and resolves with the number of characters in its journal. @throws PreflightFailed */
 async function simulate(job: SimulationJob): Promise<number> {
   const result = await playJob(job).catch(fail)
   if (result instanceof PreflightFailed) throw result

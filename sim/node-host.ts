@@ -1,4 +1,6 @@
-// The host of one node. Each start of the node is a process of the simulation; its data stay.
+// The simulated machine of one node, which starts, stops, pauses and kills it at the runner's command. Each start is a
+// new process of the simulation (clock.ts), and the node's data stay. The host's *kernel* is a process that is never
+// paused or killed.
 
 import { join } from 'node:path'
 import type { NodeConfig } from '../api/configs/node-config.ts'
@@ -71,6 +73,9 @@ export class NodeHost {
     return { pid: null, checksum: receivedChecksum() }
   }
 
+  /**
+   * Ends the node's process, gracefully unless the action is `kill`, and then wipes or damages its data if asked to.
+   */
   async #end(action: EndingAction, { wipe, loss }: ActionOptions): Promise<ProcessAct> {
     const { dataDir } = this.#config
     if (action !== 'kill' && this.#process) await this.#stop(this.#process)
@@ -124,6 +129,7 @@ export class NodeHost {
     return process.id
   }
 
+  /** Logs the node's real chain at this moment, against which tests check the verdict (witness.ts). */
   #witness(moment: Exclude<WitnessedChain['moment'], 'wiped'>): void {
     if (this.#process && this.#config.role !== 'attacker' && !isTwin(this.#config))
       witness(this.#log, this.#process.id, moment)

@@ -1,4 +1,5 @@
-// What hosts send each other.
+// What the hosts of a simulation send each other: the segments of connections, and the runner's commands with their
+// results.
 import type { ActionOptions, NodeAction, ProcessAct } from '../api/control/node-action.ts'
 
 /** What travels from one end of a connection to the other. */

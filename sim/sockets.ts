@@ -131,6 +131,9 @@ export function connectSocket(address: string, port: number): SimulatedSocket {
   return socket
 }
 
+/**
+ * Handles a connection request from the host `from`. It is accepted if a process listens on the port, and else reset.
+ */
 export function receiveConnect(id: number, port: number, from: number): void {
   const { ports } = ownHost()
   const listening = ports.get(port)
@@ -139,6 +142,7 @@ export function receiveConnect(id: number, port: number, from: number): void {
   handOver(socket.process, () => (listening && ports.has(port) ? listening.accept(socket) : socket.close('reset')))
 }
 
+/** Delivers a segment to its socket, and adds its data to the host's checksum. */
 export function receiveSegment(id: number, segment: Segment): void {
   const host = ownHost()
   if (segment.kind === 'data') host.checksum = crc32(segment.bytes, (host.checksum ^ (virtualNow() * 1_000)) >>> 0)

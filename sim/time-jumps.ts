@@ -1,4 +1,5 @@
-// The jumps of the time that each simulated host has stored, and how its process follows them (ADR 19).
+// Simulates time jumps, with which an experiment moves the clocks of all nodes ahead (ADR 19). Each host stores its
+// jumps, so that they outlast a restart, and tells its node's process when one takes effect.
 import { aheadMsAt, type ChainTime, mergeJumps, type TimeJump, type TimeJumps } from '../api/control/time-jumps.ts'
 import { currentProcess, type SimulatedProcess, schedule } from './clock.ts'
 import { runMap } from './run-map.ts'

@@ -1,5 +1,5 @@
-// What the simulator knows without the runner: it reads the chain of a node directly, and writes it to the log. Tests
-// check verdicts against these lines.
+// The *witness* reads the chain of a simulated node directly, without the runner and the network, and writes it to the
+// log. Tests check the runner's verdicts against these lines.
 import type { NodeStatus } from '../api/observing/observation.ts'
 import { WITNESSED } from '../chaos/runner/simulation-job.ts'
 import type { Log } from '../runtime/observe/log.ts'

@@ -73,6 +73,7 @@ async function firstBad(chain: Chain, store: Store): Promise<Hash | undefined> {
   return undefined
 }
 
+/** Builds the chain from the snapshot, the stored headers above it and the certificates. It executes no block. */
 async function readChain(genesis: Genesis, store: Store): Promise<Chain> {
   const chain = await openChain(genesis, store)
   for await (const { hash, height } of store.blocksAbove(chain.finalized.height)) {

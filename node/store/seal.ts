@@ -1,5 +1,6 @@
-// Detects damage that LevelDB hides. LevelDB skips broken records of its log without an error, and does not verify what
-// it reads from a table. So the seal numbers every batch, and keeps checksums of the tables in files beside them.
+// Detects damage that LevelDB hides. LevelDB skips broken records of its write-ahead log without an error, and does not
+// verify what it reads from a table. So every write of the store goes through the `Seal` class, which numbers the
+// batches and keeps checksums of the tables in files beside them. It also keeps a copy of the last vote.
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
@@ -51,6 +52,7 @@ export class Seal {
     this.#directory = directory
   }
 
+  /** Deletes the seal's files, when the store is wiped. */
   async remove({ keepVote }: { readonly keepVote: boolean }): Promise<void> {
     for (const name of [SYNCED_FILE, CHECKSUMS_FILE, ...(keepVote ? [] : [VOTE_FILE])])
       await rm(join(this.#directory, name), { force: true })
@@ -112,8 +114,8 @@ export class Seal {
   }
 
   /**
-   * LevelDB does not sync a full log when it begins the next, so a power loss could leave a gap between them. We choose
-   * that moment instead, and sync every batch around it.
+   * Makes LevelDB begin a new log now. By itself it would not sync the full log first, so a power loss could leave a
+   * gap between the two. `write` syncs every batch around this moment.
    */
   async #changeLogs(db: Level): Promise<void> {
     this.#isChangingLogs = true
@@ -123,11 +125,13 @@ export class Seal {
     this.#isChangingLogs = false
   }
 
+  /** Writes the last vote to a file of its own, so that a validator still knows it after deleting a damaged chain. */
   async copyVote(vote: Uint8Array): Promise<void> {
     const hex = toHex(vote)
     await writeFile(join(this.#directory, VOTE_FILE), `${hex} ${checksum(hex)}`)
   }
 
+  /** Returns the vote that `copyVote` wrote, or undefined if the file is missing or damaged. */
   async copiedVote(): Promise<Uint8Array | undefined> {
     const [hex = '', known] = (await this.#read(VOTE_FILE)).split(' ')
     return checksum(hex) === known ? fromHex(hex) : undefined

@@ -1,10 +1,12 @@
-// Handles the answers to requests for bodies.
+// The part of the sync scheduler (scheduler.ts) that handles the answers to requests for block bodies. An answer brings
+// its bodies one by one, and then ends. A body is *held* from its arrival until its block is imported.
 import type { Millis } from '../chain/types.ts'
 import type { SyncEffect, SyncEvent } from './events.ts'
 import { hold } from './import-queue.ts'
 import { adaptChunk, backOff, succeeded } from './peer-table.ts'
 import { closeRequest, type OpenBodiesRequest, punish, releaseEntry, type SyncState, worstBytes } from './state.ts'
 
+/** Takes one body of an answer, and holds it for import. */
 export function bodyArrived(
   state: SyncState,
   request: OpenBodiesRequest,
@@ -22,6 +24,7 @@ export function bodyArrived(
   if (state.tree.entries.get(entry.hash) === entry) hold(state, entry, event.block, event.bytes, request.peer)
 }
 
+/** Notes that the peer lacks one of the requested bodies, so that it can be requested from another. */
 export function bodyMissing(state: SyncState, request: OpenBodiesRequest, hash: string, now: Millis): void {
   const entry = request.pending.get(hash)
   if (!entry) return
@@ -47,6 +50,11 @@ export function bodyRefuted(state: SyncState, request: OpenBodiesRequest, now: M
   return [{ kind: 'cancel', request: request.id }, punish(request.peer, 'sync-wrong-body')]
 }
 
+/**
+ * Closes a request whose answer is complete, and adapts the size of the peer's next one. A peer that did not deliver
+ * blocks that it announced is paused, and punished if that repeats. An `optimistic` request, which only assumed that
+ * the peer has the blocks, is never punished.
+ */
 export function bodiesEnded(state: SyncState, request: OpenBodiesRequest, now: Millis): SyncEffect[] {
   closeRequest(state, request)
   const peer = state.peers.get(request.peer)

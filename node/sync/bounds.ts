@@ -1,4 +1,6 @@
 // The limits and times of synchronisation. Wire limits are part of the protocol; the others are this node's choice.
+// A header is *pending* from its validation until its block is imported, and a body is *held* from its arrival until
+// then.
 
 export const MAX_HEADERS_PER_ANSWER = 512
 /** Headers travel in frames of this many, so no frame comes near a stack's frame limit. */

@@ -1,4 +1,5 @@
-// The events that the scheduler takes, and the effects that it returns to the syncer.
+// The events that the sync scheduler takes, and the effects that it returns. The scheduler (scheduler.ts) is a pure
+// state machine. The syncer (node/syncer/syncer.ts) feeds it the events and carries out the effects.
 import type { Block, Checkpoint, Hash, HeaderTail, InvalidCode, SignedHeader } from '../chain/types.ts'
 import type { PeerId } from '../port/stack.ts'
 import type { HeaderLink } from './header-tree.ts'

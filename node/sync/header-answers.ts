@@ -1,6 +1,7 @@
 // Handles the answers to header requests in two steps. `headersArrived` checks that the headers form a chain, and asks
 // for their validation. `headersChecked` stores the valid ones, and compares them with the head that the
 // peer announced.
+// `planFinality` requests the certificates of peers.
 import { required } from '../../foundation/required.ts'
 import type { Millis } from '../chain/types.ts'
 import { FINALITY_RETRY_MS } from './bounds.ts'

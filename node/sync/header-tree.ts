@@ -1,6 +1,6 @@
-// Validated headers whose blocks are not imported yet: a forest rooted on blocks the chain knows, parents inserted
-// first. Branches carry numbers, so that the test whether a block is on a peer's chain visits branches instead
-// of blocks.
+// The validated headers whose blocks sync has not imported yet. They form trees whose roots build on blocks that the
+// chain has, and parents are inserted first. Each branch has a number, so that the test whether a block is on a peer's
+// chain visits branches instead of blocks.
 import type { Block, Hash, Millis, SignedHeader } from '../chain/types.ts'
 import type { PeerId } from '../port/stack.ts'
 

@@ -1,4 +1,6 @@
-// Gives held blocks to the importer, parents first, and handles its results.
+// The part of the sync scheduler (scheduler.ts) that gives downloaded blocks to the importer, parents first, and
+// handles its results. A block is *held* when its body has arrived, *queued* once its parent is in the chain or ahead
+// of it, and then *importing*.
 
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { required } from '../../foundation/required.ts'
@@ -35,6 +37,7 @@ function enqueue(state: SyncState, entry: HeaderEntry): void {
   }
 }
 
+/** Returns `import` effects for queued blocks, as many as the importer has room for. */
 export function drainQueue(state: SyncState): SyncEffect[] {
   if (MAX_IMPORTING - state.importing < MIN_IMPORT_ROOM) return []
   const effects: SyncEffect[] = []
@@ -62,6 +65,7 @@ export function imported(state: SyncState, hash: Hash): void {
   for (const child of childrenOf(state.tree, hash)) enqueue(state, child)
 }
 
+/** Handles a block that the importer did not take. Depending on the reason, it is dropped, fetched again or retried. */
 export function importFailed(
   state: SyncState,
   event: SyncEvent & { kind: 'import-failed' },
@@ -72,7 +76,7 @@ export function importFailed(
   if (entry?.state !== 'importing' || entry.bodyFrom !== event.from) return []
   state.importing--
   entry.state = 'held'
-  if (event.reason === 'invalid') return condemn(state, entry)
+  if (event.reason === 'invalid') return rejectBranch(state, entry)
   // Waiting for a parent that is itself fetched again does not count as an attempt.
   if (!state.tree.entries.has(entry.parent)) entry.attempts++
   if (event.reason === 'stale' || entry.attempts >= MAX_IMPORT_ATTEMPTS) {
@@ -104,7 +108,7 @@ function distrust(state: SyncState, source: PeerId, now: Millis): SyncEffect[] {
 }
 
 /** Drops a block that breaks a rule, with its descendants, and punishes all peers that claimed its chain. */
-function condemn(state: SyncState, root: HeaderEntry): SyncEffect[] {
+function rejectBranch(state: SyncState, root: HeaderEntry): SyncEffect[] {
   const culprits = new Set<PeerId>([root.headerFrom])
   const hashes = new Set<Hash>()
   for (const entry of subtree(state.tree, root)) {

@@ -1,5 +1,5 @@
-// Rate limits of served requests, one per peer and method, costed by items.
-// Source: Lodestar's per-peer, per-method limiter is the precedent in this field.
+// Limits the rate at which each peer's sync requests are served, for each method. A request costs as many items, such
+// as headers, as it asks for. The model is Lodestar's limiter.
 
 import { type Rate, RateLimiter } from '../../foundation/async/rate-limiter.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'

@@ -1,4 +1,5 @@
-// What the scheduler knows of each peer: its announced head, its speed, and its backoff.
+// What the sync scheduler knows of each peer: its announced head, its speed, and its backoff. A header is *pending*
+// when it is validated and its block is not imported yet.
 import { exponentialDelayMs } from '../../foundation/async/backoff.ts'
 import type { Checkpoint, Hash, Millis } from '../chain/types.ts'
 import type { PeerId } from '../port/stack.ts'

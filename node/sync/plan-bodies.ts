@@ -1,5 +1,5 @@
-// Decides which bodies to request from which peer: the oldest first, of branches that would win, in requests sized by
-// each peer's speed.
+// The part of the sync scheduler that decides which block bodies to request from which peer. It takes the oldest blocks
+// first, only of branches that would win the fork choice, and sizes each request by the peer's speed.
 import type { Hash, Millis } from '../chain/types.ts'
 import {
   LATE_MS,
@@ -58,6 +58,7 @@ function reach(state: SyncState, peer: SyncPeer, bestHeight: number) {
 /** Orders peers by speed. It ignores the round trip, which grows at a peer that is busy with our requests. */
 const quickestFirst = (a: SyncPeer, b: SyncPeer): number => a.failures - b.failures || b.chunk - a.chunk
 
+/** Spreads the wanted bodies over the peers that have room for a request, and returns those requests. */
 export function planBodies(state: SyncState, now: Millis): SyncEffect[] {
   if (state.tree.entries.size === 0) return []
   const effects: SyncEffect[] = []
@@ -154,6 +155,7 @@ function rescue(state: SyncState, now: Millis, bestHeight: number): SyncEffect[]
   return []
 }
 
+/** Returns the only request for the block that the importer needs next, if that request has stopped making progress. */
 function lateRequest(state: SyncState, now: Millis): OpenBodiesRequest | undefined {
   const next = nextNeeded(state)
   if (next?.requests !== 1) return undefined
@@ -175,6 +177,7 @@ function nextNeeded(state: SyncState): HeaderEntry | undefined {
   return undefined
 }
 
+/** Registers a request for these bodies, and returns its effect. `optimistic` means that the peer may lack them. */
 function openBodies(
   state: SyncState,
   peer: SyncPeer,

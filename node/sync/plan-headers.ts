@@ -1,4 +1,5 @@
-// Decides which peers to ask for headers now.
+// The part of the sync scheduler that decides which peers to ask for headers now. A peer's *claim* is the head that it
+// has announced. A header is *pending* when it is validated and its block is not imported yet.
 
 import { MAX_LOCATOR } from '../chain/bounds.ts'
 import type { Millis } from '../chain/types.ts'
@@ -44,6 +45,9 @@ export function planHeaders(state: SyncState, now: Millis): SyncEffect[] {
   return effects
 }
 
+/**
+ * Returns the peers that can be asked now and claim a better chain, the best first. It also updates each peer's `tip`.
+ */
 function candidates(state: SyncState, now: Millis): AnnouncingPeer[] {
   const found: AnnouncingPeer[] = []
   for (const peer of state.peers.values()) {
@@ -76,6 +80,7 @@ function hedgeFor(peer: SyncPeer): Millis {
   return Math.min(HEDGE_MS, Math.max(MIN_HEDGE_MS, 4 * (peer.latencyMs ?? HEDGE_MS)))
 }
 
+/** Returns the heads whose headers are being checked, or were requested within the last `youngMs`. */
 function openTargets(state: SyncState, now: Millis, youngMs: Millis): string[] {
   const targets: string[] = []
   for (const request of state.requests.values())

@@ -1,5 +1,6 @@
 // Peers that have lost their reputation share one small budget, so that more identities get no more bytes. The budget
 // of a single peer (limits.ts) cannot stop a flood: it must let an honest peer synchronise at full speed.
+// A peer has lost its reputation if its score is at most `RETURN_ABOVE`, or if it is *greedy* (see `isGreedy`).
 
 import { RateLimiter } from '../../foundation/async/rate-limiter.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
@@ -44,7 +45,8 @@ export class ReputationBudget {
 
   /**
    * Tells whether the peer was greedy on its present connection. Only that is an offence, because an honest peer that
-   * loses its data connects again. It stays true, or the chain would outgrow what a slowed peer can fetch.
+   * loses its data connects again. The result stays true until the peer reconnects. Otherwise the growing chain would
+   * excuse a peer that the budget has slowed down.
    */
   isFlooding(peer: PeerId): boolean {
     return this.#bodies.get(peer)?.isFlooding ?? false
@@ -57,12 +59,12 @@ export class ReputationBudget {
 
   /** Returns the wait until the peer is served again. A status never waits, because the connection depends on it. */
   waitMs(peer: PeerId, method: ServedMethod, now: Millis): number {
-    return method !== 'status' && this.#shares(peer, now) ? this.#shared.waitMs('all', now, 0) : 0
+    return method !== 'status' && this.#usesSharedBudget(peer, now) ? this.#shared.waitMs('all', now, 0) : 0
   }
 
   /** Charges one frame of an answer. */
   sent(peer: PeerId, method: ServedMethod, bytes: number, now: Millis): void {
-    if (this.#shares(peer, now)) this.#shared.book('all', now, bytes)
+    if (this.#usesSharedBudget(peer, now)) this.#shared.book('all', now, bytes)
     if (method !== 'bodies') return
     const count = this.#fetched(peer, now) + 1
     const onThisConnection = (this.#bodies.get(peer)?.onThisConnection ?? 0) + 1
@@ -85,7 +87,7 @@ export class ReputationBudget {
     return bodies > 2 * this.#sources.height()
   }
 
-  #shares(peer: PeerId, now: Millis): boolean {
+  #usesSharedBudget(peer: PeerId, now: Millis): boolean {
     return this.isGreedy(peer, now) || this.#sources.scoreOf(peer) <= RETURN_ABOVE
   }
 }

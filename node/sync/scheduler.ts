@@ -1,8 +1,8 @@
-// Brings the chain up to the best head among the peers: headers from the peer with the best claim, checked before any
-// body is requested, then bodies from many peers at once, imported parents first. Catching up by one block, joining
-// late and taking the other side's chain after a partition are the same process with nearer or farther targets. Every
-// event is followed by planning: a better head is requested in the same step in which it is announced.
-// Source: Bitcoin Core's headers-first download with parallel block fetching.
+// The sync scheduler, a pure state machine that brings the chain up to the best head among the peers. It requests
+// headers from the peer that claims the best head, and has them checked. Then it requests the bodies from many peers at
+// once, and imports them parents first. Catching up by one block, joining late and taking the other side's chain after
+// a partition are all this same process. It plans after each event, so a better head is requested in the step in which
+// it is announced. Source: Bitcoin Core's headers-first download with parallel block fetching.
 import type { Millis } from '../chain/types.ts'
 import { bodiesEnded, bodyArrived, bodyMissing, bodyRefuted } from './body-answers.ts'
 import {
@@ -62,6 +62,7 @@ export function checkedHeight(state: SyncState): number {
   return height
 }
 
+/** Applies an event to the state, and returns its direct effects. It plans no new requests. */
 function take(state: SyncState, event: SyncEvent, now: Millis): SyncEffect[] {
   switch (event.kind) {
     case 'connected':
@@ -143,6 +144,7 @@ function learnStatus(
   return []
 }
 
+/** Closes a failed request and pauses its peer. A malformed answer or repeated silence is an offence. */
 function failed(
   state: SyncState,
   request: OpenRequest,
@@ -158,6 +160,7 @@ function failed(
   return reason === 'silence' && peer.failures >= 3 ? [punish(peer.id, 'sync-no-answer')] : []
 }
 
+/** Cancels the requests that have stalled or taken too long. */
 function timeOut(state: SyncState, now: Millis): SyncEffect[] {
   // Requests to one peer share its connection, so progress on one is a sign of life for the others.
   const progress = new Map<string, Millis>()

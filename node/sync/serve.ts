@@ -1,5 +1,5 @@
-// Serves the requests of peers: decodes them within bounds, charges the peer, reads, and yields frames. Throws
-// RequestRefused.
+// Serves the sync requests of peers. It decodes a request, charges it to the peer's rate limits, reads the data, and
+// yields the frames of the answer.
 import { encodeCertificate, encodeHeaders, encodeTransaction } from '../chain/index.ts'
 import { DecodeError } from '../chain/ssz.ts'
 import type { Certificate, Hash, Millis, SignedHeader, SignedTransaction } from '../chain/types.ts'
@@ -191,6 +191,7 @@ function decoded<T>(context: ServeContext, from: PeerId, bytes: Uint8Array, deco
   }
 }
 
+/** Charges `cost` items to the peer's rate limit. @throws RequestRefused if that or the shared budget is used up */
 function pay(context: ServeContext, from: PeerId, method: ServedMethod, cost: number): void {
   const verdict = byReputation(context, from, method) ?? context.limits.charge(from, method, cost, context.now())
   if (verdict.kind === 'allowed') return
@@ -199,7 +200,8 @@ function pay(context: ServeContext, from: PeerId, method: ServedMethod, cost: nu
 }
 
 /**
- * Limits a peer by the shared budget. Others may have spent it, so only a flooding peer is punished for asking again.
+ * Returns a refusal if the peer depends on the budget that peers with a bad reputation share, and that is used up.
+ * Others may have spent it, so only a flooding peer is punished for asking again.
  */
 function byReputation(
   { reputation, limits, now }: ServeContext,

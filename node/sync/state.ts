@@ -1,4 +1,5 @@
-// The scheduler's state, and the steps that its parts share.
+// The state of the sync scheduler (scheduler.ts), and the steps that its parts share. A body is *wanted* until it is
+// requested, and *held* from its arrival until its block is imported.
 import type { Hash, Millis } from '../chain/types.ts'
 import type { PeerId } from '../port/stack.ts'
 import { MAX_BODIES_ANSWER_BYTES } from './bounds.ts'

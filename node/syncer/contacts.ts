@@ -1,4 +1,6 @@
-// The status handshake with each connected peer, its renewal, and the disconnection of peers of another network.
+// Exchanges statuses with each connected peer: first as a handshake, then to renew them and to report a new head. A
+// *status* names a node's chain, its head and its checkpoints. A peer is *wrong*, and is disconnected, if it is on
+// another chain or protocol version, or completes no handshake.
 
 import { sample } from '../../foundation/math/random.ts'
 import { required } from '../../foundation/required.ts'
@@ -196,6 +198,7 @@ export class Contacts {
     this.#notify(light.flatMap(([peer, { reported }]) => (reported === news ? [] : [peer])))
   }
 
+  /** Exchanges statuses with up to `most` of these peers. It skips those that were asked within `PUSH_INTERVAL_MS`. */
   #notify(peers: readonly PeerId[], most = peers.length): void {
     const now = this.#parts.now()
     const isDue = ({ asking, wrong, askedAt }: Contact): boolean =>
@@ -205,6 +208,7 @@ export class Contacts {
   }
 }
 
+/** Returns a key that changes whenever the head or the justified checkpoint does. */
 const newsOf = ({ head, justified }: Status): string => head.hash + justified.hash
 
 /** True when the peer keeps headers only. */

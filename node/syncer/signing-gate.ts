@@ -1,5 +1,6 @@
-// Runs production/first-signature.ts over a stack: compares the chain with the statuses of peers, and asks each peer
-// for the last vote of this validator. Votes are in no block, so sync does not bring them.
+// Holds back a validator that has no record of what it has signed, until signing cannot contradict its earlier votes or
+// blocks. It compares our chain with the statuses of peers, and asks each peer for the last vote of this validator,
+// because votes are in no block and sync does not bring them. production/first-signature.ts decides.
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { MAX_CLOCK_DRIFT_MS } from '../chain/bounds.ts'
 import { type Address, type Chain, decodeVote, type SignedVote, toHex, voteSigningRoot } from '../chain/index.ts'
@@ -29,7 +30,8 @@ export interface SigningGateParts extends Pick<SyncerParts, 'verify' | 'now'> {
   readonly startedAt: number
 }
 
-interface Witness {
+/** A connected peer. `waitedMs` is how long we have been behind it, and `question` the request for our last vote. */
+interface WatchedPeer {
   polledAt: number
   waitedMs: number
   status: Status
@@ -39,7 +41,7 @@ interface Witness {
 export class SigningGate {
   readonly #parts: SigningGateParts
   /** Every connected peer has at most one entry. */
-  readonly #witnesses = new Map<PeerId, Witness>()
+  readonly #peers = new Map<PeerId, WatchedPeer>()
   /** The time already waited for peers that have left. One that keeps reconnecting must not prolong the wait. */
   readonly #waitedMs = new RecentMap<PeerId, number>(MAX_SYNC_PEERS)
   #hasSignedBefore: boolean
@@ -52,29 +54,29 @@ export class SigningGate {
   }
 
   onStatus(peer: PeerId, status: Status): void {
-    const witness = this.#witnesses.get(peer) ?? {
+    const watched = this.#peers.get(peer) ?? {
       polledAt: this.#parts.now(),
       waitedMs: this.#waitedMs.get(peer) ?? 0,
       status,
       question: 'unasked',
     }
-    this.#witnesses.set(peer, witness)
-    witness.status = status
+    this.#peers.set(peer, watched)
+    watched.status = status
     // A peer at genesis has no votes, so a new testnet starts without this round trip.
-    if (witness.question !== 'unasked' || status.head.height === 0) return
-    witness.question = 'open'
+    if (watched.question !== 'unasked' || status.head.height === 0) return
+    watched.question = 'open'
     // A peer that does not answer, or answers nonsense, must not keep the validator from signing.
     void this.#askForLastVote(peer)
       .catch(() => undefined)
       .finally(() => {
-        witness.question = 'closed'
+        watched.question = 'closed'
       })
   }
 
   onDisconnected(peer: PeerId): void {
-    const witness = this.#witnesses.get(peer)
-    if (witness) this.#waitedMs.set(peer, witness.waitedMs)
-    this.#witnesses.delete(peer)
+    const watched = this.#peers.get(peer)
+    if (watched) this.#waitedMs.set(peer, watched.waitedMs)
+    this.#peers.delete(peer)
   }
 
   /**
@@ -85,22 +87,23 @@ export class SigningGate {
     const { chain, expectedPeers, startedAt } = this.#parts
     const now = this.#parts.now()
     if (this.#head?.hash !== chain.head.hash) this.#head = { hash: chain.head.hash, since: now }
-    this.#completeSince = this.#witnesses.size < expectedPeers ? undefined : (this.#completeSince ?? now)
+    this.#completeSince = this.#peers.size < expectedPeers ? undefined : (this.#completeSince ?? now)
     return maySign({
       hasSignedBefore: this.#hasSignedBefore,
       isSoleValidator: chain.genesis.validators.length === 1,
-      peers: [...this.#witnesses.values()].map(witness => this.#measure(witness, now)),
+      peers: [...this.#peers.values()].map(watched => this.#measure(watched, now)),
       isHeadNew: chain.head.timestamp > startedAt + MAX_CLOCK_DRIFT_MS,
       headAgeMs: now - this.#head.since,
       completeMs: now - (this.#completeSince ?? now),
     })
   }
 
-  #measure(witness: Witness, now: number): PeerProgress {
-    const isCaughtUp = witness.question !== 'open' && this.#hasReached(witness.status)
-    if (!isCaughtUp) witness.waitedMs += now - witness.polledAt
-    witness.polledAt = now
-    return { isCaughtUp, waitedMs: witness.waitedMs }
+  /** Tells whether we have caught up with the peer. If not, it adds the time since the last poll to the wait. */
+  #measure(watched: WatchedPeer, now: number): PeerProgress {
+    const isCaughtUp = watched.question !== 'open' && this.#hasReached(watched.status)
+    if (!isCaughtUp) watched.waitedMs += now - watched.polledAt
+    watched.polledAt = now
+    return { isCaughtUp, waitedMs: watched.waitedMs }
   }
 
   #hasReached({ head, justified }: Status): boolean {

@@ -1,4 +1,5 @@
-// Runs node/sync/snapshot over a stack: sends its requests, stores verified headers, and hands over the result.
+// Downloads a snapshot from peers. The scheduler in node/sync/snapshot decides whom to ask for which part. This class
+// sends the requests, stores verified headers, and hands the result to `onEnd`.
 import { blockHash, type Chain, DecodeError, encodeHeader } from '../chain/index.ts'
 import type { PeerId, Stack } from '../port/stack.ts'
 import type { Store } from '../store/store.ts'

@@ -66,7 +66,7 @@ export interface SyncerParts {
   readonly verify: (jobs: readonly SignatureJob[]) => Promise<boolean>
   readonly addCertificate: (bytes: Uint8Array) => Promise<boolean>
   readonly name: string
-  /** Switches the defence off, for comparison (docs/guides/byzantine.md). */
+  /** Switches off the rate limits of served requests, to show what they defend against (docs/guides/byzantine.md). */
   readonly servesWithoutLimits?: boolean
   readonly reputation?: ReputationBudget | undefined
   readonly capabilities: readonly string[]
@@ -317,6 +317,7 @@ export class Syncer {
     }
   }
 
+  /** Carries out one effect of the scheduler. */
   #run(effect: SyncEffect): void {
     const { events } = this.#parts
     switch (effect.kind) {
@@ -371,6 +372,7 @@ export class Syncer {
     }
   }
 
+  /** Imports a block, and reports the outcome to the scheduler. A block ahead of our clock is retried after a wait. */
   async #import(block: Block, hash: Hash, from: PeerId): Promise<void> {
     const { importBlock, clock, events } = this.#parts
     try {

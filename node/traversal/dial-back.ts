@@ -1,5 +1,6 @@
-// Hole punching for stacks without their own. A node sends `relay` to a common peer, which sends `dial` to the node
-// behind NAT, which dials back. Both are JSON bodies of method `peers`, with empty answers.
+// NAT hole punching for the network stacks that have none of their own. A node that wants to reach a node behind NAT
+// sends `relay` to a peer of both. That peer sends `dial` to the node behind NAT, which dials the first node and so
+// opens its NAT to it. Both requests are JSON bodies of the method `peers`, with empty answers.
 import { z } from 'zod'
 import { RateLimiter } from '../../foundation/async/rate-limiter.ts'
 import { hostComponent } from '../../runtime/wire/addresses.ts'

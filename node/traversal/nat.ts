@@ -1,5 +1,6 @@
 // The NAT in front of a node with `reachable: false`. It admits a connection only from a host that the node has just
 // dialled: address-dependent filtering (RFC 5382, section 4.3). It translates no addresses.
+// A *hole* is the permission for one host to connect, which a dial to that host opens.
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
 import type { MultiaddrConnection, Transport, Upgrader } from '@libp2p/interface'
@@ -89,6 +90,7 @@ export class Nat {
     }
   }
 
+  /** Tells whether an inbound connection may pass. Without a hole for its host, it waits up to `HOLD_MS` for one. */
   async #admits(connection: MultiaddrConnection): Promise<boolean> {
     const host = normalHost(remoteOf(connection.remoteAddr).host)
     const dialledAt = this.#dialledAt.get(host)

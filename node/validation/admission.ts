@@ -1,5 +1,6 @@
 // Bounds the work that is in progress. Further work waits in the order of its arrival, and starts in a later turn of
 // the event loop.
+// Each piece of work has a cost in a unit that the caller chooses, such as bytes or transactions.
 
 export class Admission {
   readonly #maxCost: number

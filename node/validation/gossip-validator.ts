@@ -44,7 +44,7 @@ export class GossipValidator {
   }
 
   async onGossip(topic: Topic, bytes: Uint8Array, from: PeerId): Promise<ValidationResult> {
-    const verdict = await this.#judge(topic, bytes, from)
+    const verdict = await this.#validate(topic, bytes, from)
     this.#parts.observer.gossip(topic, verdict)
     if (verdict === 'reject') this.#parts.offended(from, `rejected-${topic}`)
     return verdict
@@ -86,7 +86,7 @@ export class GossipValidator {
     if (visible && outcome.code !== 'below-finalized') this.#parts.offended(from, 'rejected-block')
   }
 
-  #judge(topic: Topic, bytes: Uint8Array, from: PeerId): Promise<ValidationResult> {
+  #validate(topic: Topic, bytes: Uint8Array, from: PeerId): Promise<ValidationResult> {
     switch (topic) {
       case 'block':
         return this.#onGossipedBlock(bytes, from)
@@ -97,6 +97,7 @@ export class GossipValidator {
     }
   }
 
+  /** Records how far our clock was ahead of a validator's block timestamp, for the gauge of the clock offset. */
   #clockSeen(producer: string, offsetMs: number): void {
     const { observer, isValidator, steadyNow } = this.#parts
     if (isValidator(producer)) observer.clockOffset.saw(producer, offsetMs, steadyNow())

@@ -1,6 +1,7 @@
 // The only way for a block into the chain, from gossip, sync or our own producer. Cheap checks come first, signatures
 // are verified in parallel, and blocks are executed in order. A block is on disk before the chain shows it to
 // other parts.
+// An *orphan* is a block that arrived before its parent.
 import { setImmediate } from 'node:timers/promises'
 import { dropOldest } from '../../foundation/bounded-map.ts'
 import { steadyNow } from '../../runtime/clock.ts'
@@ -151,7 +152,7 @@ export class Importer {
     const { hash, parent, block, from } = orphan
     if (!this.#orphans.add(orphan)) return
     // The parent may have arrived since `check` missed it.
-    if (this.#parts.chain.has(parent)) this.#adopt(parent)
+    if (this.#parts.chain.has(parent)) this.#importOrphansOf(parent)
     else this.#parts.events.onUnknownParent({ hash, height: block.header.message.height }, from)
   }
 
@@ -180,7 +181,7 @@ export class Importer {
     const running = this.#inFlight.get(hash)
     if (running !== undefined) return running.outcome
     const ready = this.#verifyTransactions(block).then(async bad => {
-      if (bad === undefined) await this.#keep(block, hash, from === 'self')
+      if (bad === undefined) await this.#storeBlock(block, hash, from === 'self')
       return bad
     })
     ready.catch(() => undefined)
@@ -230,6 +231,10 @@ export class Importer {
     } while ((tail !== this.#tail || this.#adopting.size + this.#checking.size > 0) && steadyNow() < deadline)
   }
 
+  /**
+   * Verifies the signatures of the block's transactions, except those known from the pool or from competing blocks.
+   * Returns undefined if all are valid.
+   */
   async #verifyTransactions(block: CheckedBlock): Promise<Extract<ImportOutcome, { kind: 'invalid' }> | undefined> {
     await this.giveWay(block)
     const { chain, verifier, pooled } = this.#parts
@@ -248,15 +253,16 @@ export class Importer {
   }
 
   /**
-   * Stores the block before the chain shows it to any other part. A restart executes stored blocks again. A producer
-   * that lost its own block with its power could sign another one on the same parent.
+   * Stores the block before the chain shows it to any other part. A restart executes stored blocks again. Our own block
+   * is synced, because a producer that lost it in a power failure could sign another one on the same parent.
    */
-  async #keep(block: Block, hash: Hash, isOwn: boolean): Promise<void> {
+  async #storeBlock(block: Block, hash: Hash, isOwn: boolean): Promise<void> {
     await this.giveWay(block)
     const encoded = { header: encodeHeader(block.header), body: encodeBody(block.transactions) }
     await this.#parts.store.putBlock({ hash, height: block.header.message.height, ...encoded }, { sync: isOwn })
   }
 
+  /** Executes a stored block and adds it to the chain. It then follows the head, and imports the block's orphans. */
   async #execute(block: CheckedBlock, hash: Hash, from: string, receivedAt: number): Promise<ImportOutcome> {
     await this.giveWay(block)
     const { chain, store, events, payloads } = this.#parts
@@ -284,7 +290,7 @@ export class Importer {
     this.#executed.dropUntil(other => (chain.get(other)?.height ?? 0) > chain.finalized.height)
     this.#executed.set(hash, [...result.absorbed, ...block.transactions])
     if (result.head) await this.headMoved(result.head)
-    this.#adopt(hash)
+    this.#importOrphansOf(hash)
     return { kind: 'imported' }
   }
 
@@ -334,7 +340,7 @@ export class Importer {
     if (outcome.kind === 'invalid') events.onBadOrphan(outcome, from, false)
   }
 
-  #adopt(parent: Hash): void {
+  #importOrphansOf(parent: Hash): void {
     for (const orphan of this.#orphans.children(parent)) {
       this.#orphans.take(orphan.hash)
       const work = this.#importOrphan(orphan)

@@ -94,7 +94,7 @@ export interface MempoolParts {
   readonly publish: (topic: 'transaction', bytes: Uint8Array) => Promise<unknown>
   /** Counts transactions for the metrics, by default one. */
   readonly offered: (source: TransactionSource, outcome: TransactionOutcome, count?: number) => void
-  /** Switches the defence off, for comparison (docs/guides/byzantine.md). */
+  /** Switches off the limit of free-relay.ts, to show what it defends against (docs/guides/byzantine.md). */
   readonly relaysAllFree?: boolean
 }
 
@@ -138,7 +138,7 @@ export class Mempool {
     if (code) return { kind: 'refused', id, code }
     const added = this.#pool.add(transaction, this.#parts.account, true)
     if (added.kind !== 'added') return added
-    this.#spread(transaction)
+    this.#queueForPublishing(transaction)
     return { kind: 'accepted', id }
   }
 
@@ -167,7 +167,7 @@ export class Mempool {
       this.#parts.offered('gossip', 'malformed')
       return 'reject'
     }
-    return this.#take(transactions)
+    return this.#takeFromPeer(transactions)
   }
 
   /** Asks a new peer for the best of its pool: gossip does not repeat what was sent before we were connected. */
@@ -191,10 +191,11 @@ export class Mempool {
     } catch {
       // Transactions that arrived before the error are used.
     }
-    await this.#take(found)
+    await this.#takeFromPeer(found)
   }
 
-  async #take(transactions: readonly SignedTransaction[]): Promise<ValidationResult> {
+  /** Verifies a peer's transactions and adds them to the pool. The result says whether to forward their message. */
+  async #takeFromPeer(transactions: readonly SignedTransaction[]): Promise<ValidationResult> {
     // Transactions that the pool has or refuses are neither verified nor forwarded. Otherwise a peer could flood the
     // network from empty accounts, which cost nothing. Sending them is no offence.
     const wanted: SignedTransaction[] = []
@@ -244,6 +245,7 @@ export class Mempool {
     })
   }
 
+  /** Runs `work` after the delay, unless work with the same key already waits. */
   #defer(key: string, delayMs: number, work: () => unknown): void {
     if (this.#deferred.has(key)) return
     const run = (): void => {
@@ -270,7 +272,7 @@ export class Mempool {
     for (const timer of [this.#timer, ...this.#deferred.values()]) clearTimeout(timer)
   }
 
-  #spread(transaction: SignedTransaction): void {
+  #queueForPublishing(transaction: SignedTransaction): void {
     this.#batch.push(transaction)
     const delayMs = Math.max(BATCH_DELAY_MS, Math.ceil(this.#flushedAt + this.#batchGapMs - performance.now()))
     if (this.#batch.length >= MAX_BURST) this.#flush()

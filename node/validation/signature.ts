@@ -1,4 +1,5 @@
-// Checks signatures by the rule of zebra/, with libsodium where that is faster (ADR 7).
+// Verifies ed25519 signatures. Which signatures are valid is defined in zebra/index.ts, which checks whole batches with
+// the Rust crate ed25519-zebra. libsodium is used where it is faster, as for a single signature (ADR 7).
 import sodium from 'sodium-native'
 import type { SignatureJob } from '../chain/types.ts'
 import { isValidBatch, isWellFormed } from './zebra/index.ts'

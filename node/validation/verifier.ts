@@ -63,6 +63,7 @@ export class Verifier {
     })
   }
 
+  /** Does one turn's share: it hands slices to the threads, verifies some itself, and schedules the next turn. */
   #work(): void {
     for (const thread of this.#threads) this.#feed(thread)
     // Each turn takes both urgent and other signatures, so that a flood of small requests does not stop the import of
@@ -72,6 +73,7 @@ export class Verifier {
     if (this.#waitingJobs > 0) setImmediate(() => this.#work())
   }
 
+  /** Gives a thread waiting signatures, if there are enough of them to be worth it. */
   #feed(thread: SignatureThread): void {
     if (thread.pending === 0 && this.#waitingJobs < (thread.isRunning ? SLICE_JOBS : MIN_JOBS_FOR_THREADS)) return
     while (thread.pending < MESSAGES_PER_THREAD && this.#bulk.length > 0)
@@ -115,6 +117,7 @@ async function verifyTogether(
   )
 }
 
+/** Records the result of a slice, and resolves its request once all slices are valid or one is not. */
 function settle({ request, jobs }: Slice, isValid: boolean): void {
   if (isValid) request.open -= jobs.length
   else request.isForged = true

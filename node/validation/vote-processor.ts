@@ -104,6 +104,7 @@ export class VoteProcessor {
     for (const vote of this.#early.take(hash)) await this.#importer.exclusive(() => this.#count(vote))
   }
 
+  /** Adds a vote or a certificate to the chain by calling `change`, stores new checkpoints, and then reports them. */
   async #apply(change: () => VoteResult): Promise<VoteResult> {
     const { finalized } = this
     const result = change()

@@ -1,4 +1,5 @@
-// Replaces mortice, whose locks are shared by all users of one name in a process: nodes would wait for each other.
+// Replaces mortice, libp2p's read-write lock. The library shares a lock between all users of one name in a process, so
+// simulated nodes would wait for each other.
 type Release = () => void
 interface Waiting {
   readonly isWriter: boolean

@@ -1,4 +1,5 @@
-// Nodes call pure functions with the same arguments, so all nodes share the results.
+// Caches the results of pure functions, such as the check of a signature, for all nodes of a simulation. Many nodes
+// call them with the same arguments, so this saves real CPU time.
 import { runMap } from '../run-map.ts'
 
 /** The most results of each function. Beyond that all are forgotten, which costs only time. */

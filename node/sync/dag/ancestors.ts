@@ -1,6 +1,5 @@
-// StreamAncestorBlockSummaries: the ancestors of some blocks back to those that the client knows, children
-// before parents.
-// Source: CasperLabs' specification, the server's role in "Syncing the DAG".
+// Answers the request StreamAncestorBlockSummaries: it lists the ancestors of some blocks, children before parents,
+// back to the blocks that the client knows. Source: CasperLabs' specification, the server's role in "Syncing the DAG".
 import type { Hash } from '../../chain/index.ts'
 import type { BlockSummary } from './summary.ts'
 

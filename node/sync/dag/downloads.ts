@@ -1,9 +1,9 @@
-// ScheduleDownload and Downloader: brings the blocks of a DAG whose summaries connect to ours. Blocks are fetched in
-// parallel from the peers that have them and given to the chain parents first.
-// Source: CasperLabs' specification, "Syncing the DAG".
-//
-// A failure affects one item only. A failed source is retried later, and others are tried in the meantime. An item
-// without sources is dropped with its descendants, and the next announcement may schedule it again.
+// A pure state machine that schedules the download of blocks whose headers ("summaries") connect to our DAG. It fetches
+// them in parallel from the peers that have them, and gives them to the chain parents first. An *item* is one scheduled
+// block, and its *sources* are the peers that have it. stacks/kademlia/downloader.ts runs the machine. A failure
+// affects one item only. A failed source is retried later, and others are tried in the meantime. An item without
+// sources is dropped with its descendants, and the next announcement may schedule it again. Source: ScheduleDownload
+// and Downloader in CasperLabs' specification, "Syncing the DAG".
 
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { type Rng, sample } from '../../../foundation/math/random.ts'
@@ -125,7 +125,7 @@ export class Downloads {
   step(event: DownloadEvent, now: number, rng: Rng): DownloadEffect[] {
     const effects = this.#apply(event, now)
     this.#importReady(now, effects)
-    this.#fetch(now, rng, effects)
+    this.#startFetches(now, rng, effects)
     return effects
   }
 
@@ -146,7 +146,7 @@ export class Downloads {
       case 'judged':
         return this.#judged(event.hash, event.verdict, now)
       case 'gone':
-        return [...this.#items.values()].flatMap(item => this.#without(item, event.peer))
+        return [...this.#items.values()].flatMap(item => this.#removeSource(item, event.peer))
       case 'tick':
         return []
     }
@@ -175,6 +175,10 @@ export class Downloads {
     return item?.phase === 'fetching' && item.from === from ? this.#failedBy(item, from, lies, now) : []
   }
 
+  /**
+   * Makes the item wanted again after a failed download. The peer is retried later, or removed if it lied or failed too
+   * often.
+   */
   #failedBy(item: Item, from: PeerId, lies: boolean, now: number): DownloadEffect[] {
     Object.assign(item, { phase: 'wanted', from: null, bytes: 0 })
     const effects: DownloadEffect[] = lies ? [{ kind: 'lied', peer: from, hash: item.summary.hash }] : []
@@ -189,6 +193,7 @@ export class Downloads {
     return effects
   }
 
+  /** Applies the chain's verdict on a block: the item is done, waits, is fetched from another peer, or is dropped. */
   #judged(hash: Hash, verdict: Judgement, now: number): DownloadEffect[] {
     const item = this.#items.get(hash)
     if (item === undefined) return []
@@ -212,12 +217,13 @@ export class Downloads {
   }
 
   /** Removes the peer from the sources of the item. */
-  #without(item: Item, peer: PeerId): DownloadEffect[] {
+  #removeSource(item: Item, peer: PeerId): DownloadEffect[] {
     if (!item.sources.delete(peer)) return []
     if (item.phase === 'fetching' && item.from === peer) item.phase = 'wanted'
     return item.sources.size === 0 && item.phase === 'wanted' ? this.#drop(item, 'no-source') : []
   }
 
+  /** Drops the item and all its scheduled descendants. */
   #drop(item: Item, reason: DropReason): DownloadEffect[] {
     const { hash } = item.summary
     this.#items.delete(hash)
@@ -243,7 +249,7 @@ export class Downloads {
     }
   }
 
-  #fetch(now: number, rng: Rng, effects: DownloadEffect[]): void {
+  #startFetches(now: number, rng: Rng, effects: DownloadEffect[]): void {
     const busy = new Map<PeerId, number>()
     let running = 0
     let waiting = 0

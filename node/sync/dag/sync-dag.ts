@@ -1,6 +1,7 @@
-// SyncDAG: goes from announced blocks back to the DAG that we have, by one request for ancestors after the other. Every
-// summary is checked as it arrives, so a stream that leads nowhere costs no more than its bounds.
-// Source: CasperLabs' specification, "Syncing the DAG"; the order of the checks as in its synchronizer.
+// SyncDAG, as a pure state machine: it requests the ancestors of announced blocks from one peer until they reach the
+// DAG that we have. One such search is a *pass*, and a *summary* is a block's hash, parents and height. Every summary
+// is checked as it arrives, so a stream that leads nowhere has a bounded cost. Source: CasperLabs' specification,
+// "Syncing the DAG". The checks have the order of its synchronizer.
 import type { Hash } from '../../chain/index.ts'
 import { type AncestorRequest, MAX_ANCESTORS } from './ancestors.ts'
 import type { BlockSummary } from './summary.ts'
@@ -92,7 +93,7 @@ export class SyncDag<Summary extends BlockSummary> {
   step(event: SyncDagEvent<Summary>): SyncDagEffect<Summary> | undefined {
     if (this.#ended) return undefined
     if (event.kind === 'summary') {
-      const refused = this.#take(event.summary)
+      const refused = this.#addSummary(event.summary)
       // An answer that goes on below our own blocks has nothing new. One that ends there is read to its end: Node
       // closes connections on which too many answers are broken off.
       const isBelow = this.#expected.size === 0 && this.#init.has(event.summary.hash)
@@ -103,7 +104,8 @@ export class SyncDag<Summary extends BlockSummary> {
     return this.#next()
   }
 
-  #take(summary: Summary): SyncDagEffect<Summary> | undefined {
+  /** Checks one summary, stores it, and expects its missing parents next. Returns a refusal if it breaks a rule. */
+  #addSummary(summary: Summary): SyncDagEffect<Summary> | undefined {
     const { hash, height, parents } = summary
     if (++this.#arrived > MAX_ANCESTORS) return this.#refuse('endless')
     const isReachable = this.#reachable.has(hash)
@@ -150,6 +152,7 @@ export class SyncDag<Summary extends BlockSummary> {
     return count > MIN_COUNT_TO_CHECK_WIDTH && count > this.#init.width * this.#heights.size * WIDTH_TOLERANCE
   }
 
+  /** Returns the request for the blocks that are still missing, or `connected` if there are none. */
   #next(): SyncDagEffect<Summary> {
     // The chain may have received some of the blocks in another way since.
     const missing = [...this.#expected.keys()].filter(hash => this.#lacks(hash))

@@ -60,8 +60,8 @@ export class SnapshotAssembly {
   }
 
   /**
-   * Verifies a part and adds it, once. Returns undefined, and changes nothing, if the answer is false. @throws
-   * DecodeError
+   * Verifies a part and adds it. Add each part only once. Returns undefined, and changes nothing, if the answer is
+   * false. @throws DecodeError
    */
   async add(part: SnapshotPart, answer: Uint8Array): Promise<VerifiedPart | undefined> {
     switch (part.kind) {
@@ -91,6 +91,7 @@ export class SnapshotAssembly {
     return { hashes: this.#hashes.toReversed(), records, state: this.#state.state() }
   }
 
+  /** Verifies the headers from `block` downwards. The first ones also give the state root, so the state can follow. */
   async #addHeaders(block: Hash, headers: readonly SignedHeader[]): Promise<VerifiedPart | undefined> {
     const { domain, genesisHash } = this.#chain
     const top = headers[0]?.message

@@ -1,5 +1,7 @@
 // Decides which peer is asked for which part of a snapshot, and when to give up. A peer has one request at a time and
 // gets none after a false answer, so a liar costs one part.
+// The first part is a *certificate*, which proves a checkpoint final. The others are the headers and the state of that
+// checkpoint.
 
 import { dropOldest } from '../../../foundation/bounded-map.ts'
 import { required } from '../../../foundation/required.ts'
@@ -53,7 +55,7 @@ export class SnapshotScheduler {
   readonly #sources = new Map<PeerId, Source>()
   readonly #liars = new Set<PeerId>()
   /** The peers whose certificates were used. */
-  readonly #choosers = new Set<PeerId>()
+  readonly #certificateSources = new Set<PeerId>()
   readonly #open = new Map<PeerId, SnapshotPart>()
   /** The parts are fetched depth first, so this list has only a few for each level of the state's tree. */
   #wanted: SnapshotPart[] = [{ kind: 'checkpoint' }]
@@ -72,7 +74,7 @@ export class SnapshotScheduler {
 
   step(event: SnapshotEvent, now: Millis): SnapshotEffect[] {
     if (this.#hasEnded) return []
-    this.#take(event, now)
+    this.#apply(event, now)
     const restart = this.#restartIfStalled(now)
     const end = this.#end(now)
     this.#hasEnded = end !== undefined
@@ -80,7 +82,7 @@ export class SnapshotScheduler {
     return event.kind === 'refuted' ? [{ kind: 'punish', peer: event.peer }, ...effects] : effects
   }
 
-  #take(event: SnapshotEvent, now: Millis): void {
+  #apply(event: SnapshotEvent, now: Millis): void {
     switch (event.kind) {
       case 'status':
         this.#learn(event.peer, event.finalized, now)
@@ -89,7 +91,7 @@ export class SnapshotScheduler {
         this.#sources.delete(event.peer)
         break
       case 'verified':
-        if (!this.#hasCertificate) this.#choosers.add(event.peer)
+        if (!this.#hasCertificate) this.#certificateSources.add(event.peer)
         this.#hasCertificate = true
         this.#open.delete(event.peer)
         this.#wanted.unshift(...event.next)
@@ -133,8 +135,9 @@ export class SnapshotScheduler {
   /** Begins again with the certificate of another peer. */
   #restartIfStalled(now: Millis): SnapshotEffect[] {
     const isStalled = this.#hasCertificate && now - this.#waitingSince >= SNAPSHOT_STALL_MS
-    if (!isStalled || this.#choosers.size >= MAX_SNAPSHOT_CERTIFICATES) return []
-    if (!this.#sources.values().some(({ id, finalized }) => finalized > 0 && !this.#choosers.has(id))) return []
+    if (!isStalled || this.#certificateSources.size >= MAX_SNAPSHOT_CERTIFICATES) return []
+    if (!this.#sources.values().some(({ id, finalized }) => finalized > 0 && !this.#certificateSources.has(id)))
+      return []
     this.#open.clear()
     this.#wanted = [{ kind: 'checkpoint' }]
     this.#hasCertificate = false
@@ -142,6 +145,9 @@ export class SnapshotScheduler {
     return [{ kind: 'restart' }]
   }
 
+  /**
+   * Returns `install` when all parts have arrived, `abandon` when the wait has been too long, and otherwise undefined.
+   */
   #end(now: Millis): SnapshotEffect | undefined {
     if (this.#wanted.length + this.#open.size === 0) return { kind: 'install' }
     const after = (limitMs: number, reason: string): SnapshotEffect | undefined =>
@@ -151,10 +157,11 @@ export class SnapshotScheduler {
     return after(SNAPSHOT_STALL_MS, 'no peer serves the snapshot')
   }
 
+  /** Gives the next wanted parts to idle peers, the most reliable first. */
   #plan(now: Millis): SnapshotEffect[] {
     return [...this.#sources.values()]
       .filter(({ id, finalized, retryAt }) => finalized > 0 && retryAt <= now && !this.#open.has(id))
-      .filter(({ id }) => this.#hasCertificate || !this.#choosers.has(id))
+      .filter(({ id }) => this.#hasCertificate || !this.#certificateSources.has(id))
       .sort((a, b) => a.failures - b.failures || a.asked - b.asked || b.finalized - a.finalized)
       .slice(0, Math.min(this.#wanted.length, MAX_SNAPSHOT_REQUESTS - this.#open.size))
       .map(source => this.#request(source))

@@ -1,4 +1,5 @@
-// The same crate as machine code, which needs 0.4 x the time of WebAssembly and no warm-up (ADR 7).
+// Loads the native build of ed25519-zebra, the Rust crate that verifies signatures in batches (index.ts). It needs 40 %
+// of the time of the WebAssembly build, and no warm-up (ADR 7).
 import { join } from 'node:path'
 import type { Zebra } from './index.ts'
 
