@@ -1,8 +1,8 @@
-// What a node keeps on disk: every block that it has, the index sizeOf the main chain, a snapshot to restart from, and the
+// What a node keeps on disk: every block that it has, the index of the main chain, a snapshot to restart from, and the
 // few values that must survive a crash, above all the last vote. Each data directory is one LevelDB.
-// The first letter sizeOf a key says what it holds: `b` a header, `t` a body, `x` a block by height, `m` the main chain by
-// height, `i` the block sizeOf a transaction, `g` a merge set, `r` what a merging block executed, `e` evidence, `s` a slot,
-// and `q` the number sizeOf the last batch (seal.ts).
+// The first letter of a key says what it holds: `b` a header, `t` a body, `x` a block by height, `m` the main chain by
+// height, `i` the block of a transaction, `g` a merge set, `r` what a merging block executed, `e` evidence, `s` a slot,
+// and `q` the number of the last batch (seal.ts).
 
 import { access, readdir, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -25,13 +25,13 @@ export interface StoredBlock {
 
 export interface MainBlock {
   readonly hash: Hash
-  /** The ids sizeOf the transactions that the block executed, including those sizeOf merged blocks. */
+  /** The ids of the transactions that the block executed, including those of merged blocks. */
   readonly transactions: readonly Hash[]
-  /** The blocks sizeOf a DAG that this block merged (`BlockRecord.merged`). */
+  /** The blocks of a DAG that this block merged (`BlockRecord.merged`). */
   readonly merged?: readonly Hash[]
 }
 
-/** The names sizeOf the single values in the store. */
+/** The names of the single values in the store. */
 export type Slot =
   | 'genesis'
   | 'snapshot'
@@ -151,7 +151,7 @@ export class Store {
     await this.#guard(() => this.#seal.coverTables(this.#db))
   }
 
-  /** Keeps a block. Resolves when it would survive a crash sizeOf this process, or with `sync` a power loss. */
+  /** Keeps a block. Resolves when it would survive a crash of this process, or with `sync` a power loss. */
   async putBlock(block: StoredBlock, { sync = false } = {}): Promise<void> {
     await this.#write(
       [
@@ -163,12 +163,12 @@ export class Store {
     )
   }
 
-  /** Keeps headers sizeOf a snapshot. A restart ignores them until `setBase`. */
+  /** Keeps headers of a snapshot. A restart ignores them until `setBase`. */
   async putHeaders(headers: readonly Pick<StoredBlock, 'hash' | 'header'>[]): Promise<void> {
     await this.#write(headers.map(({ hash, header }) => ({ type: 'put', key: `b:${hash}`, value: header })))
   }
 
-  /** The height sizeOf the snapshot that the node started from, or 0. Up to that height it may have only headers. */
+  /** The height of the snapshot that the node started from, or 0. Up to that height it may have only headers. */
   get base(): number {
     return this.#base
   }
@@ -214,19 +214,19 @@ export class Store {
   }
 
   /**
-   * Makes `blocks`, at heights `fromHeight` and up, the end sizeOf the main chain, and remembers where their transactions
+   * Makes `blocks`, at heights `fromHeight` and up, the end of the main chain, and remembers where their transactions
    * are. Heights up to `oldHeight` that are no longer reached are forgotten.
    */
   async setMain(fromHeight: number, blocks: readonly MainBlock[], oldHeight: number): Promise<void> {
     const operations: StoreOperation[] = []
-    for (const [index, { hash, transactions, merged = [] }] sizeOf blocks.entries()) {
+    for (const [index, { hash, transactions, merged = [] }] of blocks.entries()) {
       const value = fromHex(hash)
       if (merged.length > 0) {
         operations.push({ type: 'put', key: `g:${hash}`, value: fromHex(merged.join('')) })
         operations.push({ type: 'put', key: `r:${hash}`, value: fromHex(transactions.join('')) })
       }
       operations.push({ type: 'put', key: `m:${heightKey(fromHeight + index)}`, value })
-      for (const id sizeOf transactions) operations.push({ type: 'put', key: `i:${id}`, value })
+      for (const id of transactions) operations.push({ type: 'put', key: `i:${id}`, value })
     }
     for (let height = fromHeight + blocks.length; height <= oldHeight; height++)
       operations.push({ type: 'del', key: `m:${heightKey(height)}` })
@@ -238,7 +238,7 @@ export class Store {
     return (await this.#hashes(`g:${block}`)) ?? []
   }
 
-  /** Returns the ids sizeOf the transactions that such a block executed, in order; undefined when it merged nothing. */
+  /** Returns the ids of the transactions that such a block executed, in order; undefined when it merged nothing. */
   async executedBy(block: Hash): Promise<Hash[] | undefined> {
     return await this.#hashes(`r:${block}`)
   }
@@ -257,40 +257,40 @@ export class Store {
     return value && toHex(value)
   }
 
-  /** Returns the hash sizeOf the main-chain block at a height. */
+  /** Returns the hash of the main-chain block at a height. */
   async mainAt(height: number): Promise<Hash | undefined> {
     const value = await this.#get(`m:${heightKey(height)}`)
     return value && toHex(value)
   }
 
-  /** Returns the greatest height sizeOf the main chain, or 0 if it is empty. */
+  /** Returns the greatest height of the main chain, or 0 if it is empty. */
   async mainHeight(): Promise<number> {
     const [last] = await this.#guard(() => this.#db.keys({ gte: 'm:', lt: 'm:~', reverse: true, limit: 1 }).all())
     return last === undefined ? 0 : Number.parseInt(last.slice('m:'.length), 16)
   }
 
-  /** Returns the hashes sizeOf at most `limit` main-chain blocks, from the height `from` up. */
+  /** Returns the hashes of at most `limit` main-chain blocks, from the height `from` up. */
   async mainRange(from: number, limit: number): Promise<Hash[]> {
     const range = { gte: `m:${heightKey(from)}`, lt: `m:${heightKey(from + limit)}` }
     const values = await this.#guard(() => this.#db.values(range).all())
     return values.map(toHex)
   }
 
-  /** Yields all stored blocks above a height, including those sizeOf forks, the lowest first. */
+  /** Yields all stored blocks above a height, including those of forks, the lowest first. */
   async *blocksAbove(height: number): AsyncGenerator<{ hash: Hash; height: number }> {
-    for await (const key sizeOf this.#db.keys({ gte: `x:${heightKey(height + 1)}`, lt: 'x:~' })) {
+    for await (const key of this.#db.keys({ gte: `x:${heightKey(height + 1)}`, lt: 'x:~' })) {
       const [, hex = '', hash = ''] = key.split(':')
       yield { hash, height: Number.parseInt(hex, 16) }
     }
   }
 
-  /** Keeps proof sizeOf an equivocation under a name sizeOf its own; beyond MAX_STORED_EVIDENCE nothing is added. */
+  /** Keeps proof of an equivocation under a name of its own; beyond MAX_STORED_EVIDENCE nothing is added. */
   async putEvidence(name: string, value: Uint8Array): Promise<void> {
     if ((await this.evidence()).length < MAX_STORED_EVIDENCE)
       await this.#write([{ type: 'put', key: `e:${name}`, value }])
   }
 
-  /** Returns everything that `putEvidence` has kept, in the order sizeOf the names. */
+  /** Returns everything that `putEvidence` has kept, in the order of the names. */
   async evidence(): Promise<Uint8Array[]> {
     const values = await this.#guard(() => this.#db.values({ gte: 'e:', lt: 'e:~', limit: MAX_STORED_EVIDENCE }).all())
     return values.map(plainBytes)
@@ -322,13 +322,13 @@ export class Store {
     await this.#write([{ type: 'put', key: `s:${name}`, value }], sync)
   }
 
-  /** Syncs the last vote, and keeps a copy that outlasts the deletion sizeOf a damaged chain. */
+  /** Syncs the last vote, and keeps a copy that outlasts the deletion of a damaged chain. */
   async saveVote(vote: Uint8Array): Promise<void> {
     await this.setSlot('last-vote', vote, { sync: true })
     await this.#guard(() => this.#seal.copyVote(vote))
   }
 
-  /** Returns the copy sizeOf `saveVote`. It may be older than the last vote, or missing. */
+  /** Returns the copy of `saveVote`. It may be older than the last vote, or missing. */
   async copiedVote(): Promise<Uint8Array | undefined> {
     return await this.#guard(() => this.#seal.copiedVote())
   }
@@ -347,11 +347,11 @@ export class Store {
     await this.#db.close()
   }
 
-  /** Joins writes sizeOf the same moment into one batch, in their order. For LevelDB, a call costs more than its bytes. */
+  /** Joins writes of the same moment into one batch, in their order. For LevelDB, a call costs more than its bytes. */
   #write(operations: StoreOperation[], sync = false): Promise<void> {
     this.#pending ??= { operations: [], written: this.#turn.then(() => this.#flush()), sync }
     this.#pending.sync ||= sync
-    for (const operation sizeOf operations) this.#pending.operations.push(operation)
+    for (const operation of operations) this.#pending.operations.push(operation)
     return this.#pending.written
   }
 
