@@ -1,6 +1,8 @@
 // The table of the sites at which nodes run, and of what Trellis can do and see at each (ADR 3). Every cell is
 // required. testnet/experiments/abilities.ts reads the column of a testnet, and docs/reference/sites.md is generated
 // from here.
+// A *site* is where a node runs and who has started it, such as a process or an attached pod. An *ability* is something
+// that Trellis can do to a node or see of it (abilities.ts). The table has a row for each ability.
 
 import type { Ability, Lack } from './abilities.ts'
 
@@ -42,6 +44,7 @@ export type Prerequisite = keyof typeof prerequisiteTexts
 export type SiteCell = 'yes' | { readonly needs: readonly Prerequisite[] } | Lack
 
 const yes = 'yes' as const
+/** Returns the cell of an ability that a site has only with these prerequisites. */
 const given = (...needs: Prerequisite[]): SiteCell => ({ needs })
 const no = (reason: string, fix: string): Lack => ({ reason, fix })
 

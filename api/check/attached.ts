@@ -1,5 +1,6 @@
 // The rules of a Testnet that lists or selects its nodes, because somebody else has configured them. Such a Testnet may
 // have only the fields that Trellis can honour for those nodes.
+// A field is *honoured* if Trellis acts on it. Any other field must keep its default.
 
 import { describeApi } from '../../clients/families/specs.ts'
 import { apiSettingsOf, isExpression, mappedUrl, standardApis } from '../client/client-api.ts'
@@ -112,7 +113,7 @@ export function checkAttached({ spec }: Testnet): RuleViolation[] {
   return below(
     ['spec'],
     [
-      ...unhonoured(spec, defaults, honoured, []),
+      ...checkUnhonoured(spec, defaults, honoured, []),
       ...when(chain.protocol !== 'exec', ['chain', 'protocol'], NOT_HERE, `remove it, and ${NAME_THE_API}`),
       ...when(network.topology.shape === 'random', ['network', 'topology'], NOT_HERE, 'remove it'),
       ...checkDistinct(groups),
@@ -141,18 +142,21 @@ export function checkAttached({ spec }: Testnet): RuleViolation[] {
 }
 
 /** Returns a violation for each field that is neither honoured nor at its default. */
-function unhonoured(value: unknown, defaults: Spec, honoured: readonly string[], path: Path): RuleViolation[] {
+function checkUnhonoured(value: unknown, defaults: Spec, honoured: readonly string[], path: Path): RuleViolation[] {
   const field = path.filter(part => typeof part === 'string').join('.')
   // Both have passed the schema, so their keys are in the same order.
   if (honoured.includes(field) || JSON.stringify(value) === JSON.stringify(valueAt(defaults, path))) return []
   if (field !== '' && !honoured.some(each => each.startsWith(`${field}.`)))
     return [{ path, atKey: true, message: NOT_HERE, fix: 'remove it' }]
   return Object.entries(value as object).flatMap(([part, each]) =>
-    unhonoured(each, defaults, honoured, [...path, Array.isArray(value) ? Number(part) : part]),
+    checkUnhonoured(each, defaults, honoured, [...path, Array.isArray(value) ? Number(part) : part]),
   )
 }
 
-/** Trellis can give another image only to the containers of a Compose project, whose file names the first one. */
+/**
+ * Checks `spec.releases`. Trellis can give another image only to the containers of a Compose project. The Compose file
+ * names the previous release, so the Testnet may name only the image of the next one.
+ */
 function checkReleaseImage({ releases, compose }: Spec): RuleViolation[] {
   if (!releases) return []
   if (!compose)

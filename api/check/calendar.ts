@@ -39,6 +39,7 @@ const windows = new Map([
   [RETAINED_BLOCKS, 'says how many blocks the nodes keep'],
 ])
 
+/** Refuses an entry that is named in `windows`, unless its `lasts` is a number of blocks. */
 function checkWindow(name: string, { lasts }: WrittenCalendarEntry): RuleViolation | undefined {
   const message = windows.get(name)
   if (message === undefined || typeof lasts === 'number') return undefined

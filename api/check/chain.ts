@@ -45,8 +45,8 @@ export function checkChain({ spec }: Testnet): RuleViolation[] {
   const defaultSenders =
     spec.load && runsClients(spec) ? Math.min(MAX_DEFAULT_SENDERS, countOf(spec.groups.filter(sendsByDefault))) : 0
   const loadNodes = countOf(spec.groups.filter(({ role }) => role === 'load')) || defaultSenders
-  const own = loadNodes * (spec.load ?? builtInLoad).accounts + FUNDED_RUN_ACCOUNTS
-  const accounts = own + genesis.accounts.length
+  const generatedAccounts = loadNodes * (spec.load ?? builtInLoad).accounts + FUNDED_RUN_ACCOUNTS
+  const accounts = generatedAccounts + genesis.accounts.length
   if (accounts > MAX_GENESIS_ACCOUNTS) {
     violations.push({
       path: ['spec', ...(spec.load ? ['load', 'accounts'] : ['groups'])],
@@ -54,7 +54,7 @@ export function checkChain({ spec }: Testnet): RuleViolation[] {
       fix: 'lower spec.load.accounts or the count of load nodes',
     })
   }
-  const supply = own * genesis.balance + genesis.accounts.reduce((sum, { balance }) => sum + balance, 0)
+  const supply = generatedAccounts * genesis.balance + genesis.accounts.reduce((sum, { balance }) => sum + balance, 0)
   if (supply > Number.MAX_SAFE_INTEGER) {
     violations.push({
       path: ['spec', 'chain', 'genesis', 'balance'],

@@ -1,4 +1,5 @@
 // Rules of a Testnet's groups and of the settings of their nodes.
+// A node's settings are merged from *layers*, of which later ones win: `spec.defaults`, its group, and its override.
 
 import { mergeResources, type PodSettingsLayer } from '../cluster/pod-settings.ts'
 import type { Path, RuleViolation } from '../parsing/errors.ts'
@@ -28,6 +29,7 @@ export function checkGroups({ spec }: Testnet): RuleViolation[] {
   ]
 }
 
+/** Checks the settings of a group and of its overrides, and that each override names another node of the group. */
 function checkGroup(
   group: TestnetGroup,
   path: Path,

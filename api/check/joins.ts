@@ -31,6 +31,7 @@ export function checkJoins({ spec }: Testnet): RuleViolation[] {
   return [...violations, ...checkQuorum(spec)]
 }
 
+/** Refuses `joins` if the validators that run from the start have too little weight to finalize a block. */
 function checkQuorum({ groups, defaults, chain }: Testnet['spec']): RuleViolation[] {
   const weightOf = ({ count, weight, overrides }: TestnetGroup): number => {
     const usual = weight ?? defaults.weight ?? builtInSettings.weight
@@ -38,14 +39,14 @@ function checkQuorum({ groups, defaults, chain }: Testnet['spec']): RuleViolatio
   }
   const sum = (list: readonly TestnetGroup[]): number => list.reduce((total, group) => total + weightOf(group), 0)
   const miners = groups.filter(isProducer)
-  const all = sum(miners)
-  const first = sum(miners.filter(({ joins }) => !joins))
+  const totalWeight = sum(miners)
+  const startingWeight = sum(miners.filter(({ joins }) => !joins))
   const { numerator, denominator } = fractionParts(chain.finality.quorum)
   const isMajority = protocolOf({ chain }) !== 'trellis' && 2 * numerator === denominator
   const needsMore =
     isMajority || (chain.promises?.finality ?? defaultPromises({ chain, groups }).finality) === 'instant'
-  const spare = first * denominator - all * numerator
-  if (first === all || (needsMore ? spare > 0 : spare >= 0)) return []
+  const spare = startingWeight * denominator - totalWeight * numerator
+  if (startingWeight === totalWeight || (needsMore ? spare > 0 : spare >= 0)) return []
   const lack = isMajority
     ? 'which is no majority'
     : `${needsMore ? 'not more' : 'less'} than the quorum of ${chain.finality.quorum}`
@@ -55,9 +56,9 @@ function checkQuorum({ groups, defaults, chain }: Testnet['spec']): RuleViolatio
       path: ['spec', 'groups', late, 'joins'],
       atKey: true,
       message:
-        first === 0
+        startingWeight === 0
           ? 'all validators join later, so no node would produce the first block'
-          : `the other validators have ${first} of ${all} of the weight, ${lack}: nothing would be finalized before this group joins`,
+          : `the other validators have ${startingWeight} of ${totalWeight} of the weight, ${lack}: nothing would be finalized before this group joins`,
       fix: 'have more validators, or more weight, in groups without `joins`',
     },
   ]

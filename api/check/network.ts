@@ -14,6 +14,7 @@ export function checkNetwork(testnet: Testnet): RuleViolation[] {
   return [...checkRegions(testnet), ...checkLinks(testnet), ...checkTopology(testnet), ...checkBootstrap(testnet)]
 }
 
+/** Checks the name and the location of each region, and that the delay between any two regions is known. */
 function checkRegions({ spec }: Testnet): RuleViolation[] {
   const { regions } = spec.network
   const delayed = spec.network.links.filter(({ delay }) => delay !== undefined)
@@ -43,20 +44,20 @@ function checkRegions({ spec }: Testnet): RuleViolation[] {
       })
     }
     // A region without a place needs a configured delay to every other region.
-    const unreachable = regions.filter(
+    const withoutDelay = regions.filter(
       other =>
         !everywhere &&
         other.name !== region.name &&
         !(hasCoordinates(region) && hasCoordinates(other)) &&
         !given.has(JSON.stringify([region.name, other.name])),
     )
-    const last = unreachable.filter(other => regions.indexOf(other) < index)
-    if (last.length > 0) {
-      const names = last.map(({ name }) => `\`${name}\``).join(', ')
+    const earlier = withoutDelay.filter(other => regions.indexOf(other) < index)
+    if (earlier.length > 0) {
+      const names = earlier.map(({ name }) => `\`${name}\``).join(', ')
       violations.push({
         path,
         message: `the delay between \`${region.name}\` and ${names} is unknown`,
-        fix: `add \`{from: ${last[0]?.name}, to: ${region.name}, delay: 40ms}\` to spec.network.links, or give both a place (such as ${[...places.keys()][0]})`,
+        fix: `add \`{from: ${earlier[0]?.name}, to: ${region.name}, delay: 40ms}\` to spec.network.links, or give both a place (such as ${[...places.keys()][0]})`,
       })
     }
     return violations
@@ -101,6 +102,7 @@ function checkLinks({ spec }: Testnet): RuleViolation[] {
   return spec.network.links.flatMap((entry, index) => checkLink(entry, ['spec', 'network', 'links', index]))
 }
 
+/** Checks that the shape and the degree of the topology fit each other and the number of nodes. */
 function checkTopology({ spec }: Testnet): RuleViolation[] {
   const { shape, degree } = topologyOf(spec)
   const path: Path = ['spec', 'network', 'topology']
@@ -138,6 +140,7 @@ function checkTopology({ spec }: Testnet): RuleViolation[] {
   return violations
 }
 
+/** Checks the number of bootstrap nodes, and that nodes which discover their peers have a first one to dial. */
 function checkBootstrap({ spec }: Testnet): RuleViolation[] {
   const bootstrap = spec.groups.filter(({ role }) => role === 'bootstrap').reduce((sum, { count }) => sum + count, 0)
   if (bootstrap > MAX_BOOTSTRAP_NODES) {

@@ -3,6 +3,7 @@ import type { RuleViolation } from '../parsing/errors.ts'
 import { isTwin } from '../testnet/roles.ts'
 import { type Testnet, type TestnetGroup, topologyOf } from '../testnet/testnet.ts'
 
+/** Returns whether the group's nodes pass blocks on to their peers. */
 const relays = (group: TestnetGroup): boolean => group.role !== 'light' && !isTwin(group)
 
 /** Checks that each `peers` lists groups that relay blocks, and that the network stays connected. */
@@ -26,9 +27,9 @@ export function checkPeers({ spec }: Testnet): RuleViolation[] {
       return violation(`\`${unknown}\` is no group that relays blocks`, `write some of ${listable.join(', ')}`)
     // Nodes that start with the testnet cannot rely on those that join later.
     const present = groups.filter(other => relays(other) && (group.joins || !other.joins))
-    const apart = unreachedFrom(group, present)
-    return apart
-      ? violation(`leaves group \`${group.name}\` without a path to ${apart}`, 'list a group that connects them')
+    const unreached = unreachedFrom(group, present)
+    return unreached
+      ? violation(`leaves group \`${group.name}\` without a path to ${unreached}`, 'list a group that connects them')
       : []
   })
   return violations.length > 0 || !groups.some(({ peers }) => peers) ? violations : checkUnlisted(groups)

@@ -1,4 +1,6 @@
 // Rules of `dependsOn` and `bridges`, and those between the Testnets of one file.
+// One file may describe several chains. With `dependsOn` or a service's `uses`, one of them names nodes of another. A
+// bridge describes transfers between two of them.
 
 import { describeProtocol } from '../../clients/families/specs.ts'
 import { listedAccounts } from '../client/exec.ts'
@@ -109,6 +111,7 @@ export const checkForeignFields = ({ spec }: Testnet): RuleViolation[] => [
   ]),
 ]
 
+/** Checks that a bridge has either `ibc`, or its own commands and requests to send and follow transfers. */
 function checkBridgeFields(bridge: BridgeSettings, path: Path): RuleViolation[] {
   if (bridge.ibc)
     return (['send', ...bridgeQueries] as const).flatMap(field =>

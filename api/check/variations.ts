@@ -1,4 +1,6 @@
-// Rules of `spec.variations`. Whether an alternative fits the rest of the testnet is checked when a search begins.
+// Rules of a Testnet's `spec.variations`, which lists the changes to the testnet that a search tries at random. A
+// variation is built in, or has *alternatives* in `oneOf`. Whether an alternative fits the rest of the testnet is
+// checked only when a search begins.
 
 import { builtInVariations, hasAlternatives, isBuiltInVariation } from '../experiment/variations.ts'
 import type { Path, RuleViolation } from '../parsing/errors.ts'

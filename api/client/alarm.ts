@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import { alarmPatterns } from '../../foundation/text/alarm-patterns.ts'
 
-/** This is the only alarm with which a client gives up, as it may when its disk fails. */
+/** A panic is the only alarm that means that the client has stopped on purpose, as it may when its disk fails. */
 export const PANIC_ALARM = 'panic'
 /** This is the only alarm that fails no run. The client has turned a panic into the error of one transaction. */
 export const TRANSACTION_PANIC_ALARM = 'transaction-panic'
@@ -36,7 +36,10 @@ export const alarmSchema = z.object({
 })
 export type Alarm = z.infer<typeof alarmSchema>
 
-/** A `sometimes` or a `reachable` of the client. It is sent when it becomes known, and when it is first reached. */
+/**
+ * An assertion of the kind `sometimes` or `reachable`, with which a client names a state that tests should reach. The
+ * sidecar sends this event when it learns of the assertion, and again when the client first reaches that state.
+ */
 export const assertionSchema = z.object({
   kind: z.literal('assertion'),
   at: z.number(),
@@ -73,7 +76,7 @@ export const alarmSettings = z
   .refine(rules => Object.keys(rules).length <= MAX_RULES, `has more than ${MAX_RULES} alarms; join some with \`|\``)
 export type AlarmSettings = z.infer<typeof alarmSettings>
 
-/** Returns the settings with one more exception of the alarm `panic`. */
+/** Returns the settings in which the alarm `panic` also ignores reports that match the pattern `exception`. */
 export function exceptPanic(settings: AlarmSettings | undefined, exception: string): AlarmSettings {
   const written = settings?.[PANIC_ALARM] ?? {}
   const own = typeof written === 'string' ? { match: written } : written

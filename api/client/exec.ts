@@ -261,7 +261,10 @@ export const timeoutsOf = ({ startTimeout, stopTimeout }: ExecSettings = {}) => 
 export const commandIn = (action: string[] | ApiRequest | undefined): string[] | undefined =>
   Array.isArray(action) ? action : undefined
 
-/** Returns `submit`, `lookup` and `read` with the values of a node. `resolve` gives a command its absolute paths. */
+/**
+ * Returns the workload's requests `submit`, `lookup` and `read`, with the placeholders of one node filled in. Those of
+ * a single transaction stay. `resolve` makes the paths in a command absolute.
+ */
 export function walletRequestsOf(
   exec: ExecSettings,
   values: Parameters<typeof fill>[1],

@@ -1,4 +1,5 @@
-// The file in which a setup hands over the ids and accounts that it has made (docs/guides/own-client.md).
+// The schema of the file in which the commands of `exec.setup`, which run once before any node starts, tell Trellis the
+// node ids and the accounts that they have made (docs/guides/own-client.md).
 import { z } from 'zod'
 import { execSettings } from './exec.ts'
 

@@ -54,7 +54,10 @@ export const isRepeating = (name: string): boolean => /^(peer|member)(\.|$)/.tes
 export const namesMembers = (document: unknown): boolean =>
   placeholdersIn(document).some(name => /^members?(\.|$)/.test(name))
 
-/** Returns the value of a placeholder: a list for one that repeats, and undefined for a name that is none. */
+/**
+ * Returns the value of a placeholder, which is a list if the placeholder repeats. Returns undefined for an unknown
+ * name.
+ */
 export type PlaceholderValues = (name: string) => string | readonly string[] | undefined
 
 /**

@@ -1,5 +1,5 @@
-// The kind Preset, and how the presets that a Testnet names become part of it (docs/guides/write-a-preset.md).
-// sdk/presets.ts reads the files.
+// The kind Preset, and the merging of presets into the Testnet that names them (docs/guides/write-a-preset.md). A
+// preset is a YAML file with the settings of a client or a service. sdk/presets.ts reads the files.
 
 import { z } from 'zod'
 import { required } from '../../foundation/required.ts'
@@ -32,7 +32,7 @@ export interface PresetLayer {
   readonly client: Fields
   readonly service?: Fields | undefined
   readonly variations: Fields
-  /** This field is present in a layer that `chain.periods: short` has made of an alternative. */
+  /** True for a layer that `withShortPeriods` has added, because the Testnet has `chain.periods: short`. */
   readonly isShort?: true
   /** Returns the violation with its place in the preset's file. */
   problem(violation: RuleViolation): Problem
@@ -86,6 +86,10 @@ export function resolvePresets(written: object, read: PresetReader): Resolution 
   }
 }
 
+/**
+ * Merges the preset of each group into its `client`, and the presets' `chain` and `variations` into the spec. The
+ * result's `problem` traces a violation back to the preset file that wrote the field.
+ */
 function resolveClients(written: object, read: PresetReader): Resolution {
   const testnet = withAttachedDefaults(written)
   const [ownChain = {}, groups] = ['chain', 'groups'].map(field => valueAt(testnet, ['spec', field]))
@@ -153,7 +157,8 @@ function resolveClients(written: object, read: PresetReader): Resolution {
 }
 
 /**
- * Adds a layer for each alternative that is named `short` and has a calendar. A search then leaves its variation alone.
+ * Applies `chain.periods: short`. A preset offers short periods as an alternative named `short` in one of its
+ * variations. Each such alternative with a calendar becomes a further layer, which also turns that variation off.
  */
 function withShortPeriods(layers: readonly PresetLayer[]): PresetLayer[] {
   const offered = new Map(
@@ -171,9 +176,7 @@ function withShortPeriods(layers: readonly PresetLayer[]): PresetLayer[] {
 
 const listsNodes = (group: unknown): boolean => ['nodes', 'containers', 'pods'].some(field => valueAt(group, [field]))
 
-/**
- * Adds what follows from a list of nodes that already run: their number, and that no protocol of Trellis starts them.
- */
+/** Adds the defaults of a testnet whose nodes already run: each group's `count`, and `chain.protocol: exec`. */
 function withAttachedDefaults(testnet: object): object {
   const spec = valueAt(testnet, ['spec'])
   if (!isFields(spec) || !Array.isArray(spec.groups) || !spec.groups.some(listsNodes)) return testnet
@@ -188,7 +191,8 @@ function withAttachedDefaults(testnet: object): object {
  * a node that already runs.
  */
 function readingPart({ chain: { finality, promises }, client, problem }: PresetLayer, mayWrite: boolean): PresetLayer {
-  const given = (fields: Fields) => Object.fromEntries(Object.entries(fields).filter(([, it]) => it !== undefined))
+  const withoutUndefined = (fields: Fields) =>
+    Object.fromEntries(Object.entries(fields).filter(([, it]) => it !== undefined))
   const { api, status, watch, produce, submit, lookup, read } = isFields(client.exec) ? client.exec : ({} as Fields)
   const url = isFields(api) && typeof api.url === 'string' ? api.url.replace(/^https?:\/\/[^/]*/, '{url}') : undefined
   // A preset that changes the validator set knows the validators by names that it has given them, so that field is
@@ -196,23 +200,27 @@ function readingPart({ chain: { finality, promises }, client, problem }: PresetL
   const changesSet = isFields(client.exec) && client.exec.validators !== undefined
   const head =
     isFields(api) && isFields(api.head)
-      ? given({ ...api.head, ...(changesSet && { validators: undefined }) })
+      ? withoutUndefined({ ...api.head, ...(changesSet && { validators: undefined }) })
       : undefined
-  const exec = given({
-    api: isFields(api) ? given({ ...api, url, head, startingBlocks: undefined }) : api,
+  const exec = withoutUndefined({
+    api: isFields(api) ? withoutUndefined({ ...api, url, head, startingBlocks: undefined }) : api,
     status,
     watch,
   })
   // Only requests are taken over. Commands would need the preset's own programs and files.
-  if (mayWrite && isFields(submit)) Object.assign(exec, given({ submit, lookup, read }))
-  // With `produce`, the lottery is the one that Trellis holds when it asks for blocks, so it says nothing about these
-  // nodes.
+  if (mayWrite && isFields(submit)) Object.assign(exec, withoutUndefined({ submit, lookup, read }))
+  // With `produce`, Trellis itself draws the producer of each block. The preset's promise `blocks: lottery` describes
+  // that draw, so it does not hold for nodes that somebody else runs.
   const isOurs = produce !== undefined && isFields(promises) && promises.blocks === 'lottery'
   // `freshReads` is a promise about the preset's `exec.read`, so it is dropped without that request.
   const kept = isFields(promises)
-    ? given({ ...promises, ...(!exec.read && { freshReads: undefined }), ...(isOurs && { blocks: 'unknown' }) })
+    ? withoutUndefined({
+        ...promises,
+        ...(!exec.read && { freshReads: undefined }),
+        ...(isOurs && { blocks: 'unknown' }),
+      })
     : promises
-  return { chain: given({ finality, promises: kept }), client: { exec }, variations: {}, problem }
+  return { chain: withoutUndefined({ finality, promises: kept }), client: { exec }, variations: {}, problem }
 }
 
 /**
@@ -243,6 +251,7 @@ export function overrideClient(below: Fields, above: Fields): Fields {
   return override(below, above, { ...(args && { args }), ...(keep && { exec: { keep } }) })
 }
 
+/** Returns the merged `chain` of a preset's layers, with the default of its `protocol`. */
 function chainOf(layers: readonly PresetLayer[]): Fields {
   const chain = override(...layers.map(layer => layer.chain))
   return { protocol: chain.execution === undefined ? 'exec' : 'trellis', ...chain }

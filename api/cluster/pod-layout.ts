@@ -29,6 +29,7 @@ export interface PodLayout {
 export const processContainer = (process: string): string => `process-${process}`
 
 /**
- * Returns the socket at which the keeper in the container of a process listens. All containers of a node share /tmp.
+ * Returns the socket of the keeper, which is the program of Trellis that runs commands in the container of this
+ * process. All containers of a node share /tmp.
  */
 export const keeperSocket = (process: string): string => `/tmp/trellis-${processContainer(process)}.sock`

@@ -1,4 +1,6 @@
 // What the operator, the runner and the observers share about pods that others have made (`groups[].pods`, ADR 28).
+// A *member* is such a pod, together with the name that it has as a node. Each member has an *observer*, a process of
+// Trellis that reads the node's API. To *aim* an observer means to tell it which pod to read.
 import { z } from 'zod'
 
 /** Trellis reads and disturbs such pods only in a Namespace that has this label. */
@@ -21,6 +23,7 @@ const identitySchema = z.strictObject({
   weight: z.int().min(1).optional().describe('The weight of that validator.'),
 })
 
+/** How long a node may be paused or down before the liveness probe of its pod would restart it. */
 export const freezeLimitSchema = z.strictObject({
   maxSeconds: z.int().min(0).describe('The length of the longest freeze.'),
   gapSeconds: z.int().min(0).describe('Freezes that are less than this apart count as one.'),
@@ -46,6 +49,7 @@ export const observerRoutes = { aim: '/v1/observed/pod', node: '/v1/observed/nod
  * get the address.
  */
 export const AIM_LEASE_MS = 15_000
+/** The interval at which a caller aims an observer again, which renews that lease. */
 export const AIM_EVERY_MS = 2_000
 
 /** The body of the call that aims an observer, which means that it tells the observer which pod to read. */
@@ -59,6 +63,7 @@ export const observerAimSchema = z.strictObject({
 })
 export type ObserverAim = z.infer<typeof observerAimSchema>
 
+/** What an observer reports about itself and the node that it reads. */
 export const observerReportSchema = z.object({
   /** The digest of the observer's configuration. It is absent until the first configuration has arrived. */
   revision: z.string().max(64).optional(),

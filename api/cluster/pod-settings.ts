@@ -88,11 +88,11 @@ export interface Storage {
 
 /** Returns the CPU time and memory of all layers together. Later layers win, field by field. */
 export function mergeResources(...layers: readonly PodSettingsLayer[]): Resources {
-  const last = (of: 'requests' | 'limits', field: 'cpu' | 'memory') =>
+  const lastValue = (of: 'requests' | 'limits', field: 'cpu' | 'memory') =>
     layers.findLast(({ resources }) => resources?.[of]?.[field] !== undefined)?.resources?.[of]?.[field]
   const amountsOf = (of: 'requests' | 'limits') => {
-    const cpu = last(of, 'cpu')
-    const memory = last(of, 'memory')
+    const cpu = lastValue(of, 'cpu')
+    const memory = lastValue(of, 'memory')
     return {
       ...(cpu !== undefined && { cpu: canonicalCpu(cpu) }),
       ...(memory !== undefined && { memory: canonicalMemory(memory) }),
@@ -123,6 +123,7 @@ export function completeResources(wanted: Resources, defaults: Resources): Resou
   return { requests: { ...cpu.request, ...memory.request }, limits: { ...cpu.limit, ...memory.limit } }
 }
 
+/** Does what `completeResources` describes for one resource. `size` converts a quantity into a number. */
 function completeAmount(
   wanted: Resources,
   defaults: Resources,

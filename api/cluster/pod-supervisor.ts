@@ -24,6 +24,7 @@ export const addressWaitSchema = z.object({
 })
 export type AddressWait = z.infer<typeof addressWaitSchema>
 
+/** The state of a node's process and its latest exits, as the node supervisor reports them. */
 export const supervisorReportSchema = z.object({
   /** When the node supervisor started. This time distinguishes the successive containers of a pod. */
   startedAt: z.number(),
@@ -35,6 +36,7 @@ export const supervisorReportSchema = z.object({
 })
 export type SupervisorReport = z.infer<typeof supervisorReportSchema>
 
+/** The result of an action such as a kill. `ProcessAct` in api/control/node-action.ts describes the fields. */
 export const supervisorActSchema = z.object({
   pid: z.int().nullable(),
   lost: lostDataSchema.optional(),
@@ -65,6 +67,7 @@ export const entrypointSchema = z.strictObject({
    */
   restarts: z.boolean(),
   allowsExits: z.boolean().optional(),
+  /** The program may be a one-off task, which ends with exit code 0. */
   mayFinish: z.boolean().optional(),
   /** The mounts that the engine would empty at each start. */
   tmpfs: z.array(z.string()).optional(),

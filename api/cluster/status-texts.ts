@@ -1,5 +1,6 @@
 // The parts of an experiment's status that are stored as text, because `kubectl describe` prints a line for every field
 // (ADR 29).
+// They are the timetable of the faults and the series of the workload's traffic. This file writes and parses both.
 import { plural } from '../../foundation/text/format.ts'
 import { type TrafficSeries, trafficSchema, type Waits } from '../results/traffic.ts'
 import type { ExperimentStatus } from './status.ts'
@@ -57,6 +58,7 @@ export function readTraffic({ traffic }: ExperimentStatus): TrafficSeries | unde
   return trafficSchema.safeParse({ intervalMs: Number.parseInt(length, 10), intervals }).data
 }
 
+/** Returns `MEDIAN/P99` in milliseconds. A `+` marks a value that is only a lower bound. */
 const formatWaits = (waits: Waits | undefined): string =>
   waits ? `${waits.medianMs}${waits.isMedianOpen ? '+' : ''}/${waits.p99Ms}${waits.isP99Open ? '+' : ''}` : ''
 

@@ -5,7 +5,7 @@
  * keeps it.
  */
 export const HOST_FOLDER = '.trellis-host'
-/** The entries of that folder which stay true in a saved copy of a container's data. */
+/** The entries of that folder that a saved copy of a container's data keeps, because they stay valid elsewhere. */
 export const PORTABLE_HOST_FILES = {
   initialData: 'initial',
   initialNote: 'initial-saved',

@@ -16,12 +16,13 @@ const linkPeer = z.strictObject({
   peerId: z.string().max(128),
   port: port.optional(),
 })
+/** The peers whose traffic in one direction gets the same link properties. See `LinkClass` in api/control/link.ts. */
 const linkClassSchema = z.strictObject({
   direction: z.enum(['in', 'out']),
   link: linkSchema,
   peers: z.array(linkPeer).max(10_000),
 })
-/** Body of PUT /v1/faults/:id on the administration port. */
+/** One node's share of a link rule. It is the body of PUT /v1/faults/:id on the administration port. */
 export const linkRowSchema = z.strictObject({
   id: z.string().min(1).max(253),
   endsAt: z.number().int().positive(),

@@ -1,5 +1,6 @@
 // The configuration of the sidecar of one node whose program is a client of another project. The testnet supervisor or
 // the operator writes it, and clients/sidecar/main.ts reads it.
+// The sidecar is the process beside the client that starts it and reads its API.
 
 import { z } from 'zod'
 import { apiSpecs, namesIn } from '../../clients/families/specs.ts'
@@ -60,6 +61,7 @@ const roster = {
 export const sidecarRosterSchema = z.object({ ...roster, peerId: z.string().optional(), genesis })
 export type SidecarRoster = z.infer<typeof sidecarRosterSchema>
 
+/** The steps that run once for the whole testnet before any node starts, for example to make a genesis. */
 const setupStepsSchema = z.strictObject({
   /** A recipe from clients/families/recipes.ts, which runs before the commands. */
   recipe: z.strictObject({ name, program: z.string(), input: z.unknown(), file: z.string().optional() }).optional(),
@@ -77,8 +79,11 @@ const clientSchema = z.strictObject({
    * is unknown.
    */
   entrypoint: entrypointSchema.optional(),
+  /** For an attached node: the path of its URL, which goes before the absolute paths of requests. */
   pathPrefix: z.string().optional(),
+  /** If this is true, no transaction is sent to the client. */
   isReadOnly: z.boolean().optional(),
+  /** Set for a container or pod that somebody else has started, and whose address Trellis has found. */
   isSelected: z.literal(true).optional(),
   /** Further processes, which start before the client. `listens` is the name of one of `ports`. */
   processes: z.array(

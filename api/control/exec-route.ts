@@ -1,5 +1,6 @@
-// The protocol that runs a command (an `Exec`) over HTTP. The request is an order, and the answer has one line of JSON
-// for each report. The command is killed when the connection closes. runtime/http/exec-route.ts is the server, and
+// The protocol that runs a command (an `Exec`) over HTTP. The request, called the *order*, names the command. The
+// response is a stream of *reports*, one line of JSON each: that the command has started, a piece of its output, its
+// end, or a failure. The command is killed when the connection closes. runtime/http/exec-route.ts is the server, and
 // chaos/target/remote-exec.ts is the client.
 import { z } from 'zod'
 

@@ -1,6 +1,7 @@
-// How the sidecar in a pod controls the kernel's gate, which keeps the packets of peers from a starting client
-// (runtime/network/nftables/gate.ts). It sends datagrams to loopback, so it needs no privileges. The gate drops them,
-// and the error shows the sidecar that it exists.
+// The *gate* is a set of nftables rules that keeps the packets of peers from a client while it starts
+// (runtime/network/nftables/gate.ts). The sidecar in a pod closes and opens the gate by sending UDP datagrams to
+// loopback, so it needs no privileges. The gate drops these datagrams, and the resulting send error shows the sidecar
+// that a gate is installed.
 
 export const GATE = {
   host: '127.0.0.1',

@@ -1,6 +1,7 @@
 // What the runner and a sidecar exchange to take an upgrade through the governance of a chain.
 import { z } from 'zod'
 
+/** The name of an upgrade plan, as the Cosmos SDK calls a scheduled upgrade. */
 export const planName = z
   .string()
   .max(63)
@@ -13,6 +14,7 @@ export type ProposalVote = z.infer<typeof proposalVote>
 
 const validator = z.string().regex(/^[a-z0-9][-a-z0-9]{0,252}$/)
 
+/** The runner's request that a sidecar submit the proposal of an upgrade. */
 export const upgradeRequestSchema = z.object({
   plan: planName,
   /** The validator whose operator submits the proposal and pays the deposit. */
@@ -26,8 +28,8 @@ export const upgradeRequestSchema = z.object({
 export type UpgradeRequest = z.infer<typeof upgradeRequestSchema>
 
 /**
- * `transaction` is the id of the transaction that submits the proposal. `mark` is a word that only this proposal
- * contains.
+ * The sidecar's answer to that request. `height` is the height of the upgrade, and `transaction` is the id of the
+ * transaction that submits the proposal. `mark` is a word that only this proposal contains.
  */
 export const sentProposalSchema = z.object({
   height: z.int().min(1),
@@ -47,5 +49,6 @@ export const proposalStateSchema = z.discriminatedUnion('state', [
 ])
 export type ProposalState = z.infer<typeof proposalStateSchema>
 
+/** One validator's vote on the proposal. */
 export const ballotSchema = z.object({ validator, vote: proposalVote })
 export type Ballot = z.infer<typeof ballotSchema>

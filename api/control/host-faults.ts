@@ -1,5 +1,7 @@
 // The faults of a node's machine. Faults of the clock, the CPU and the disk have a lease, so they end unless the runner
 // renews them. The file also describes what a power loss or damage does to the data of a killed node.
+// A power loss needs a *watch*: the tracer, which intercepts the node's system calls, notes the writes that are not
+// synced.
 import { z } from 'zod'
 import type { Lacks } from '../abilities.ts'
 import { countedCallsSchema, failpointFields } from '../experiment/failpoints.ts'
@@ -68,6 +70,7 @@ export type ProcessFault = Extract<HostFault, { kind: 'process' }>
 export type FailpointFault = Extract<HostFault, { kind: 'failpoint' }>
 
 type WithoutLease<Fault> = Fault extends unknown ? Readonly<Omit<Fault, keyof typeof lease>> : never
+/** A fault of the clock, the CPU or the disk, without its id and its end. */
 export type HostAction = WithoutLease<
   Exclude<HostFault, { kind: 'production' | 'process' | 'powerLoss' | 'failpoint' }>
 >

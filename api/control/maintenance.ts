@@ -1,4 +1,5 @@
-// What a `restart` does to a stopped node: it changes files and runs commands (docs/guides/experiments.md).
+// *Maintenance* is what the fault `restart` does to a node while it is stopped: it changes files and runs commands
+// (docs/guides/experiments.md). The runner sends the node's sidecar an *order* for that, and later reads its report.
 import { z } from 'zod'
 import { clientPath, clientText } from '../client/exec.ts'
 import { MAX_OUTPUT_CHARS } from '../experiment/commands.ts'

@@ -1,4 +1,5 @@
-// The one rule for a node that is killed for its memory, wherever it runs (ADR 19). The code is pure.
+// Decides whether a kill for lack of memory counts as a crash of the node or as a failure of its machine. The rule is
+// the same wherever the node runs (ADR 19). The code is pure.
 import type { ProcessExit } from '../observing/node-exit.ts'
 
 /**
@@ -24,8 +25,8 @@ export interface MemoryKill {
 }
 
 /**
- * Returns the exit of a process that was killed for memory. Under the user's own limit it counts as a crash. Otherwise
- * it has `isOfMachine`.
+ * Returns the exit of a process that was killed for memory at the time `at`. It counts as a crash only if the process
+ * exceeded a limit that the user has set. Otherwise `isOfMachine` blames the machine.
  */
 export function memoryExit(at: number, { ownLimit, isMachineShort }: MemoryKill): ProcessExit {
   const end = { at, code: null, signal: 'SIGKILL' }

@@ -1,6 +1,6 @@
-// The jumps of a testnet's time (ADR 19). After one, the chain's time is ahead of the true time for good. Everything
-// that Trellis observes, records and shows is in true time, and these functions convert between the two. The code is
-// pure.
+// A *jump* sets the clocks of all nodes ahead at the same moment, for example to let days pass (ADR 19). After one, the
+// chain's time is ahead of the true time for good. Everything that Trellis observes, records and shows is in true time,
+// and these functions convert between the two. The code is pure.
 
 import { z } from 'zod'
 

@@ -1,5 +1,5 @@
-// The requests to a node to delete its chain or its addresses, on all platforms, and what our own validator then waits
-// for.
+// The marker files that tell a node to delete its chain (a *wipe*) or its peers' addresses at its next start. This file
+// also has the limits with which a built-in validator waits for its peers after a wipe.
 import type { Genesis, NodeConfig } from '../configs/node-config.ts'
 
 /**

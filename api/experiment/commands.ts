@@ -1,4 +1,5 @@
-// The user's own commands: steps among the faults, and those of checks (docs/guides/own-checks.md).
+// The schemas of the user's own commands in an experiment (docs/guides/own-checks.md). A *step* is a command that runs
+// at a set time, like a fault. A *check* is one that must succeed after the run or throughout it.
 import { z } from 'zod'
 import type { Rule } from '../check/cluster/rules.ts'
 import { image } from '../cluster/pod-settings.ts'

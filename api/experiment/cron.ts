@@ -4,6 +4,7 @@ import { Cron } from 'croner'
 const MINUTE_MS = 60_000
 const days = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat']
 const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec']
+/** The regular expressions of the five fields: minute, hour, day of the month, month and day of the week. */
 const fields = [
   '0*[0-5]?[0-9]',
   '0*([01]?[0-9]|2[0-3])',

@@ -1,5 +1,6 @@
 // A failpoint is a call to the disk, a line of the log or a function at which a client is held, so that a fault hits it
 // exactly there (ADR 20).
+// To *hold* a client means to suspend it at that point. This file has the fields with which an experiment names one.
 import { z } from 'zod'
 import { MAX_FUNCTION_NAME_CHARS } from '../observing/coverage.ts'
 import { lifePhases } from '../observing/life-phases.ts'

@@ -1,4 +1,6 @@
 // A soak test: the field of an experiment that asks for one, and what its verdict says besides the findings (ADR 33).
+// A soak test keeps one chain under load and mild faults for hours, in *rounds* that are ordinary experiments. *Drift*
+// is the change of a measured *figure*, such as a node's memory, over the rounds.
 
 import { z } from 'zod'
 import { duration } from '../values/units.ts'

@@ -1,4 +1,5 @@
 // The user's checks: commands and requests that must succeed after a run, or throughout it (docs/guides/own-checks.md).
+// A *try* is one execution of a check. A *pass* is a try that succeeded, and a *miss* is one that did not.
 
 import { z } from 'zod'
 import { required } from '../../foundation/required.ts'

@@ -86,7 +86,9 @@ export type ChangeSettings = z.infer<typeof changeSettings>
 export const describedChanges = (settings: ChangeSettings = {}) =>
   validatorChanges.flatMap(change => (settings[change] ? [{ change, action: settings[change] }] : []))
 
-/** Returns the settings with the values of a node. `resolve` gives a command its absolute paths. */
+/**
+ * Returns the settings with the placeholders of one node filled in. `resolve` makes the paths in a command absolute.
+ */
 export function changeSettingsOf(
   settings: ChangeSettings | undefined,
   values: Parameters<typeof fill>[1],

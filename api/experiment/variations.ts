@@ -79,8 +79,10 @@ export const hasAlternatives = (entry: Variations[string]): entry is Variation =
 const ownCommands = ['command', 'processes', 'setup', 'prepare', 'status', 'watch']
 
 /**
- * Returns the file's variations, followed by those of its preset that the file leaves open. `chain` and `groups` are as
- * the file writes them. An entry that is `false` remains only if the preset has no such entry.
+ * Returns the Testnet's own variations, followed by those of its preset that do not conflict with the Testnet. One
+ * conflicts if the Testnet has a variation of that name, runs scripts of its own, or sets an option that the variation
+ * would set. `chain` and `groups` are as the file writes them. An entry that is `false` remains only if the preset has
+ * no such entry.
  */
 export function withPresetVariations(
   own: Variations,
@@ -92,7 +94,7 @@ export function withPresetVariations(
     !Object.hasOwn(own, name) &&
     !hasScripts &&
     !Object.values(valueAt(entry, ['oneOf']) ?? {}).some(each =>
-      groups.some(group => hasChosen({ ...(group as object), chain }, each)),
+      groups.some(group => setsSameOption({ ...(group as object), chain }, each)),
     )
   return Object.fromEntries([
     ...Object.entries(own).filter(([name, entry]) => entry !== false || !Object.hasOwn(ofPreset, name)),
@@ -104,12 +106,13 @@ export function withPresetVariations(
  * Returns whether the group or its chain sets something that the alternative sets. Many options can be given both as an
  * argument and in a file.
  */
-function hasChosen(group: unknown, change: unknown): boolean {
+function setsSameOption(group: unknown, change: unknown): boolean {
   const writtenOptions = optionsOf(valueAt(group, ['client']))
   const changedOptions = optionsOf(valueAt(change, ['client']))
   return !writtenOptions.isDisjointFrom(changedOptions) || overlaps(group, change)
 }
 
+/** Returns whether `own` has a value for a field, at any depth, that `change` sets too. Lists do not count. */
 function overlaps(own: unknown, change: unknown): boolean {
   if (own === undefined || Array.isArray(change)) return false
   if (typeof change !== 'object' || change === null || typeof own !== 'object') return true

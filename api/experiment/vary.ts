@@ -1,4 +1,5 @@
-// Puts the values that `spec.variations` lists into a document. All their combinations are its matrix.
+// Puts the values that `spec.variations` lists into an experiment or a Testnet. Each entry of `variations` names a
+// field and lists values for it. The *matrix* is the set of all their combinations, and each combination is one run.
 import { formatPath, type Path, type RuleViolation } from '../parsing/errors.ts'
 import { didYouMean, valueAt } from '../parsing/explain.ts'
 import { checkPlain, type Kind } from '../parsing/parse.ts'
@@ -8,7 +9,7 @@ import type { Variations, VariedValue } from './variations.ts'
 /** A message lists at most this many names. */
 const MAX_LISTED = 16
 
-/** One value of one entry. */
+/** One of the values that `variations` lists for a field, such as `10s` for `faults.far.duration`. */
 export interface Assignment {
   readonly field: string
   readonly value: VariedValue
@@ -84,7 +85,7 @@ export function withValues<Written>(
   let varied: unknown = document
   for (const { field, value, path } of assignments) {
     const found = locate(kind, document, field.slice(prefix.length))
-    if ('at' in found) varied = withValue(varied, found.at, fitting(schemaAt(kind.schema, found.at), value))
+    if ('at' in found) varied = withValue(varied, found.at, convertForSchema(schemaAt(kind.schema, found.at), value))
     else violations.push({ ...found, path: path.slice(0, -1), atKey: true })
   }
   return violations.length > 0 ? { violations } : { value: varied as Written }
@@ -163,7 +164,7 @@ function nameOf(item: unknown): string | undefined {
 }
 
 /** Converts the value to the type that the schema of its field wants, because a matrix has `true` and `0.5` as text. */
-function fitting(schema: Kind<unknown>['schema'] | undefined, value: VariedValue): unknown {
+function convertForSchema(schema: Kind<unknown>['schema'] | undefined, value: VariedValue): unknown {
   if (typeof value !== 'string' || schema?.safeParse(value).success) return value
   const plain = value === 'true' || value === 'false' ? value === 'true' : Number(value)
   return schema?.safeParse(plain).success ? plain : value

@@ -1,4 +1,5 @@
-// Metrics of a net agent.
+// The Prometheus metrics of a net agent, the privileged pod that drops and delays packets on one machine of a cluster.
+// Each fault rule has a *lease*: the rule expires unless the runner of the experiment renews it.
 import type { MetricDefinitions } from '../../foundation/metrics/metric-definition.ts'
 
 export const agentMetrics = {

@@ -1,6 +1,7 @@
 // A client's whole answers about blocks, in the same form for every chain (ADR 13). A sidecar collects them, the runner
 // compares them, and the record keeps those that differ. A survey is the call in which the runner has a sidecar ask its
 // client about some blocks, and fetches the collected answers.
+// A *question* is one request about a block, such as that for its receipts.
 
 import { z } from 'zod'
 import { truncated } from '../../foundation/text/truncated.ts'

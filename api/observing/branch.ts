@@ -16,6 +16,9 @@ export interface Branch {
   readonly isBehind: boolean
   /** Names of recent branches whose blocks are known not to be on this one, whether nodes still follow them or not. */
   readonly rivals: readonly string[]
-  /** The colour is 0 unless some nodes follow a rival. The branch then gets a number from 1, and keeps it. */
+  /**
+   * The number of the colour in which screens draw the branch. It is 0 until some nodes follow a rival. The branch then
+   * gets a number from 1, and keeps it.
+   */
   readonly colour: number
 }

@@ -1,20 +1,23 @@
 // The compact forms of a node's answers and of link rules, with which one runner can follow a thousand nodes (ADR 29).
 // Each says exactly what the plain form says. With the header, a node answers:
 //
-//   GET /status       packed (foundation/text/packed-text.ts). A long list of `validators.members` or `consensus.missing` is
-//                     replaced by its digest, and GET /v1/lists/DIGEST returns it.
+//   GET /status       packed (foundation/text/packed-text.ts). A long list of `validators.members` or
+//                     `consensus.missing` is replaced by its digest, and GET /v1/lists/DIGEST returns it.
 //   GET /v1/events    as packed lines, whose statuses name their lists in the same way.
 //   /v1/faults        without the counters of links that had no traffic.
 //
 // PUT /v1/faults/:id also takes a `PackedRow`, and POST /v1/faults/:id/lease gives a row in force another end.
+// A *row* is one node's share of a link rule, and its *classes* group the peers that get the same link properties.
 import { z } from 'zod'
 import type { LinkClass } from '../control/link.ts'
 
+/** A request with this HTTP header asks for the compact forms. */
 export const COMPACT_HEADER = 'trellis-compact'
 /** A list with at most this many items is sent as it is. */
 export const MAX_SHORT_LIST = 16
 
 const endsAt = z.int().positive()
+/** The body of POST /v1/faults/:id/lease. `endsAt` is in milliseconds since the epoch. */
 export const rowLeaseSchema = z.strictObject({ endsAt })
 
 export const packedRowSchema = z.strictObject({

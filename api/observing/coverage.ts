@@ -111,8 +111,8 @@ function countsOf(files: readonly FileCoverage[]): CoverageCounts {
 }
 
 /**
- * Returns the name of the file's package for people. A package of the main module of a Go program has only its path in
- * that.
+ * Returns the name under which reports show the file's package. For a package in the main module of a Go program, that
+ * is its path within the module.
  */
 function packageNameOf({ path, package: name }: FileCoverage): string {
   const folder = path.slice(0, Math.max(0, path.lastIndexOf('/')))

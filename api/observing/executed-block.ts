@@ -1,5 +1,5 @@
-// What a node made of a block, in the same form for every chain. The runner asks for it once nodes seem to disagree
-// (ADR 13).
+// The results that a node got when it executed a block, such as its state root, in the same form for every chain. The
+// runner requests them when nodes seem to disagree, to show where they differ (ADR 13).
 
 import { z } from 'zod'
 import { MAX_HASH_CHARS } from '../values/hash.ts'

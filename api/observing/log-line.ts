@@ -1,5 +1,5 @@
-// A line of a node's log, in the one form in which all three worlds deliver it, and as text: `TIME SOURCE TEXT`. The
-// code is pure.
+// A line of a node's log, in the same form on one machine, in a cluster and in the simulator. In a file it is written
+// as `TIME SOURCE TEXT`, and its time and source are called its *stamp*. The code is pure.
 import { type JsonLogLine, readJsonLogLine } from './json-log.ts'
 
 export interface LogLine {

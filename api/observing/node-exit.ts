@@ -85,6 +85,7 @@ export const isMaskedByLeakCheck = ({ askedBy, sent, output = '' }: ProcessExit)
  */
 export const stopSignalOf = ({ sent }: Pick<ProcessExit, 'sent'>) => sent?.find(signal => signal !== 'SIGKILL')
 
+/** Returns whether a process that was asked to shut down had to be killed, or ended with an error. */
 function hasFailedToStop({ sent = [], code, signal, hasCleanCode }: Omit<ProcessExit, 'reason'>): boolean {
   const asked = stopSignalOf({ sent })
   const isClean = hasCleanCode || signal === asked || CLEAN_ENDS.has(signal ?? code ?? '')

@@ -1,5 +1,6 @@
-// Which validators have signed a block. A node often lacks a third of the signatures, so in a large testnet an event
-// has one bit for each validator in the place of their keys. The code is pure.
+// Encodes and reads the part of a block's event that says which validators have not signed the block. A node often
+// lacks a third of the signatures, so in a large testnet the event has one bit for each validator instead of a list of
+// keys. The code is pure.
 import { required } from '../../foundation/required.ts'
 import type { Genesis } from '../configs/node-config.ts'
 import type { ValidatorReports } from './observation.ts'

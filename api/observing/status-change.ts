@@ -1,8 +1,8 @@
-// Statuses on the stream of a node's events (ADR 9). The code is pure.
-//
-// A reader sends GET /v1/events with `Upgrade: trellis-watch`. The node answers 101 and writes the same server-sent
-// events. Whenever the reader then sends a byte, the node adds an event `status` with what has changed, or an event
-// `refusal` with the error of GET /status. An older node ignores the header and sends only its events.
+// Encodes a node's status as the difference from its previous one, and decodes it again. A reader can then get statuses
+// on the stream of the node's events, without a request for each (ADR 9). The code is pure. A reader sends GET
+// /v1/events with `Upgrade: trellis-watch`. The node answers 101 and writes its usual server-sent events. Whenever the
+// reader then sends a byte, the node adds an event `status` with what has changed, or an event `refusal` with the error
+// of GET /status. An older node ignores the header and sends only its events.
 import { z } from 'zod'
 import { compileLazily } from '../../foundation/json/compiled-schema.ts'
 import type { BlockRef } from './observation.ts'

@@ -13,12 +13,14 @@ export interface ThreadDumpOrder {
 }
 
 export const THREADS_ROUTE = '/v1/threads'
-/** The rest of a node's dump is cut. This is enough for several thousand goroutines. */
+/** A node's dump is cut after this many characters, which is enough for several thousand goroutines. */
 export const MAX_DUMP_CHARS = 4 * 1_024 ** 2
 
 export const DUMP_MARKS = { process: '# Process ', note: '# Note: ' } as const
 
-/** Ends the only frame of a thread whose stack is unknown, which is the function of the kernel in which it waits. */
+/**
+ * A thread whose stack is unknown gets a single frame: the kernel function in which it waits, followed by this text.
+ */
 export const IN_KERNEL = ' (in the kernel)'
 /** This text stands in that frame if the kernel does not name its function either. */
 export const UNKNOWN_PLACE = 'an unknown place'

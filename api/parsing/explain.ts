@@ -78,6 +78,7 @@ export function explain(issue: Issue, schema: z.ZodType, document: unknown, hint
   }
 }
 
+/** Returns the fix for a missing field: to add it, with the fields that it can have. */
 function addition(path: Path, schema: z.ZodType): string {
   const fields = fieldsAt(schema, path)
   return fields.length > 0 ? `add \`${path.at(-1)}:\` with ${list(fields)}` : `add \`${path.at(-1)}: ...\``
@@ -136,6 +137,7 @@ const typeNames: Readonly<Record<string, string>> = {
 }
 const typeName = (expected: string): string => typeNames[expected] ?? expected
 
+/** Describes a value for a message. An object is called `fields`, and a scalar is quoted. */
 function nameOf(value: unknown): string {
   if (value === null) return 'nothing'
   if (Array.isArray(value)) return 'a list'
@@ -149,6 +151,7 @@ const quote = (value: unknown): string => {
   return text.length > MAX_COMPARED_CHARS ? `${text.slice(0, MAX_COMPARED_CHARS)}...` : text
 }
 
+/** Describes a value that is too small or too large: by its length if it is a list or a text. */
 function measure(value: unknown, origin: string): string {
   if (origin === 'array' && Array.isArray(value)) return `a list of ${value.length}`
   if (origin === 'string' && typeof value === 'string') return `text of ${value.length} characters`

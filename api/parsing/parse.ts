@@ -28,6 +28,7 @@ export interface Kind<T> {
   resolve?(plain: object): Resolution
 }
 
+/** A document after the files that it names, such as presets, have been merged into it. `plain` is its data. */
 export interface Resolution {
   readonly plain: object
   /** Why the document could not be completed. */
@@ -88,6 +89,7 @@ export function parseDocuments<T>(text: string, file: string, kinds: readonly Ki
   return parsed
 }
 
+/** Finds the kind of one YAML document, resolves the files that it names, and checks it. */
 function parseOne<T>(
   document: Document,
   kinds: readonly Kind<T>[],
@@ -168,6 +170,7 @@ function syntaxProblem({ code, message, pos }: YAMLError, file: string, lines: L
   }
 }
 
+/** Returns the distinct problems in the order of the file. Those beyond `MAX_PROBLEMS` are only counted. */
 function bounded(problems: readonly Problem[], file: string): Problem[] {
   // Groups with the same preset have the same problems.
   const distinct = new Map(problems.map(problem => [formatProblem(problem), problem]))

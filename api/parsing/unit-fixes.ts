@@ -1,5 +1,6 @@
-// Suggests a valid value in place of an invalid one. Where the same letters have several meanings, it names them all:
-// other tools read `250mbps` as megabits or megabytes, and `5m` as minutes or milliseconds.
+// Suggests a valid spelling for a value whose unit is wrong, for the error messages of the parser. A *reading* is one
+// way to understand such a value. Where the same letters have several readings, the suggestion names them all: other
+// tools read `250mbps` as megabits or megabytes, and `5m` as minutes or milliseconds.
 import { MAX_UNIT_CHARS, type UnitName } from '../values/units.ts'
 
 /** A valid way to write the value, and its meaning. */

@@ -1,4 +1,6 @@
 // The result of a search for failing experiments (docs/guides/search.md).
+// A search *draws* random experiments and runs them. A failure that it reports is a *find*, and to *shrink* a find
+// means to look for the smallest experiment that still fails.
 import { plural } from '../../foundation/text/format.ts'
 import type { CoverageSummary } from '../observing/coverage.ts'
 import type { JudgedGap, Result, Verdict } from './verdict.ts'

@@ -1,4 +1,7 @@
 // What the users of a chain experienced during a run: throughput, errors, and the times to inclusion and to finality.
+// The run is divided into intervals. A *wait* is the time from the sending of a transaction until it reaches a *stage*,
+// which is inclusion or finality. A percentile of the waits is *open* if it is only a lower bound, because some
+// transactions still wait.
 
 import { z } from 'zod'
 import { span } from '../../foundation/text/format.ts'
@@ -44,6 +47,7 @@ export interface RankedWait {
   readonly isOpen: boolean | undefined
 }
 
+/** Returns the median or the 99th percentile of the waits. */
 export const waitAt = (waits: Waits, rank: WaitRank): RankedWait =>
   rank === 'p50' ? { ms: waits.medianMs, isOpen: waits.isMedianOpen } : { ms: waits.p99Ms, isOpen: waits.isP99Open }
 

@@ -153,6 +153,7 @@ export interface TransferLimit {
   readonly afterCut?: { readonly usualMs: number; readonly mostMs: number } | undefined
 }
 
+/** What a route needs to know of its two chains for one call. */
 export interface RouteEnds {
   /** How far the time of the chains is ahead of the true time. */
   readonly aheadMs: number

@@ -53,17 +53,17 @@ export function splitLayers(all: readonly WholeConfig[]): Map<string, NodeLayers
   const configs = all.filter(config => !('service' in config))
   const open = new Map<string, { config: WholeConfig; plain: ConfigLayer; keys: ConfigLayer }>()
   for (const config of configs) open.set(config.name, { config, ...withoutSecrets(config) })
-  const testnet = shared([...open.values()].map(({ plain }) => only(plain, testnetFields)))
+  const testnet = commonFields([...open.values()].map(({ plain }) => pickFields(plain, testnetFields)))
   const groups = new Map<string, ConfigLayer>()
   for (const { group } of configs) {
     if (groups.has(group)) continue
     const members = [...open.values()].filter(({ config }) => config.group === group)
-    groups.set(group, shared(members.map(({ plain }) => rest(plain, testnet))))
+    groups.set(group, commonFields(members.map(({ plain }) => fieldsNotIn(plain, testnet))))
   }
   return new Map([
     ...[...open].map(([name, { config, plain, keys }]): [string, NodeLayers] => {
       const group = groups.get(config.group) ?? {}
-      return [name, { testnet, group, node: rest(rest(plain, testnet), group), keys }]
+      return [name, { testnet, group, node: fieldsNotIn(fieldsNotIn(plain, testnet), group), keys }]
     }),
     ...services.map(({ genesis: _, ...keys }): [string, NodeLayers] => [
       keys.name,
@@ -72,6 +72,7 @@ export function splitLayers(all: readonly WholeConfig[]): Map<string, NodeLayers
   ])
 }
 
+/** Splits a configuration into its secrets, `keys`, and all other fields, `plain`. */
 function withoutSecrets(config: WholeConfig): { plain: ConfigLayer; keys: ConfigLayer } {
   // `client` has the accounts that send load. A node with an execution client has both kinds of keys.
   const { keys, client, launchSecrets, adminToken, load, ...open } = config
@@ -91,18 +92,18 @@ function withoutSecrets(config: WholeConfig): { plain: ConfigLayer; keys: Config
   }
 }
 
-const only = (value: ConfigLayer, fields: readonly string[]): ConfigLayer =>
+const pickFields = (value: ConfigLayer, fields: readonly string[]): ConfigLayer =>
   Object.fromEntries(fields.flatMap(field => (field in value ? [[field, value[field]]] : [])))
 
 /** Returns the fields that have the same value in all layers. */
-function shared(values: readonly ConfigLayer[]): ConfigLayer {
+function commonFields(values: readonly ConfigLayer[]): ConfigLayer {
   const [first = {}, ...others] = values
   const common: Record<string, unknown> = {}
   for (const [field, value] of Object.entries(first)) {
     const theirs = others.map(other => other[field])
     if (theirs.every(their => their === value)) common[field] = value
     else if (isObject(value) && theirs.every(isObject)) {
-      const part = shared([value, ...theirs])
+      const part = commonFields([value, ...theirs])
       if (Object.keys(part).length > 0 || Object.keys(value).length === 0) common[field] = part
     } else {
       const text = JSON.stringify(value)
@@ -113,12 +114,12 @@ function shared(values: readonly ConfigLayer[]): ConfigLayer {
 }
 
 /** Returns the fields of a value that the layer below does not have. */
-function rest(value: ConfigLayer, below: ConfigLayer): ConfigLayer {
+function fieldsNotIn(value: ConfigLayer, below: ConfigLayer): ConfigLayer {
   const left: Record<string, unknown> = {}
   for (const [field, own] of Object.entries(value)) {
     if (!(field in below)) left[field] = own
     else if (isObject(own) && isObject(below[field])) {
-      const part = rest(own, below[field])
+      const part = fieldsNotIn(own, below[field])
       if (Object.keys(part).length > 0) left[field] = part
     }
   }

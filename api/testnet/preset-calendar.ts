@@ -1,5 +1,7 @@
 // Joins the calendar of a Testnet with the periods of its preset, so that the two cannot disagree. An entry of the
 // calendar sets the client's setting, and a setting in the file becomes an entry (ADR 21). The code is pure.
+// The *calendar* lists a chain's periods and forks, such as the length of an epoch. A *preset* knows which setting of
+// its client controls each of them.
 
 import { describePeriods } from '../../clients/families/specs.ts'
 import type { PeriodContext, PeriodSpec, PeriodValue } from '../../clients/spec/periods.ts'
@@ -69,8 +71,8 @@ export function measurePeriod({ field }: Pick<PeriodSpec, 'field'>, value: Perio
 }
 
 /**
- * Returns the one value that stands for all groups. If they differ, the first boundary counts. A window counts only if
- * all groups have it, and then the longest does.
+ * Returns one value for the calendar from the values that the groups have set. For a period or a fork, that is the
+ * smallest. For a wait or a window (`lasts`), it is the largest, or undefined unless all groups have one.
  */
 function valueOfAll(period: PresetPeriod, groups: number): PeriodValue | undefined {
   const amountOf = (value: PeriodValue): number => measurePeriod(period, value)?.amount ?? NONE

@@ -17,8 +17,8 @@ function coordinatesOf({ name, place, latitude, longitude }: Region): Coordinate
 export const hasCoordinates = (region: Region): boolean => coordinatesOf(region) !== undefined
 
 /**
- * How to read each property from an entry. Nodes apply permanent links themselves, so these are the properties of
- * streams.
+ * For each property of a link, the function that reads it from an entry of `network.links`. Nodes apply permanent links
+ * to their own TCP streams, so properties that need the kernel are not among these.
  */
 const values: {
   readonly [Name in Exclude<StreamProperty, 'drop' | 'reordering'>]: (entry: LinkEntry) => number | undefined

@@ -1,4 +1,5 @@
 // The Testnets of one file, and which of them need each other (ADR 26). The code is pure.
+// One file may describe several chains. In memory, one Testnet then carries the rest in its field `others`.
 
 import { z } from 'zod'
 import { dependencyOrder } from '../../foundation/dependency-order.ts'

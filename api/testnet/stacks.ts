@@ -1,4 +1,5 @@
-// The four networks a testnet can run on, and the parameters that their specifications name.
+// The four *network stacks* of the built-in node, which are the protocols by which nodes find peers and spread blocks,
+// and the parameters that their specifications name.
 import { z } from 'zod'
 import { percent } from '../values/units.ts'
 

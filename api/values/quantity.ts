@@ -55,6 +55,7 @@ function inUnits(value: number, step: number, names: readonly string[]): string 
   return `${left}${names[power]}`
 }
 
+/** Returns the schema of a quantity, which is an integer or a text with this pattern, and lies within the range. */
 const quantity = (
   pattern: RegExp,
   parse: (amount: string | number) => number,

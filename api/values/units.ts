@@ -53,6 +53,7 @@ export const matched = (text: string, pattern: RegExp, expected: string): string
   if (text.length > MAX_UNIT_CHARS || !pattern.test(text)) throw new UnitError(text, expected)
   return text
 }
+/** Converts a number with one unit, such as `5s` or `1KiB`, to milliseconds or bytes. */
 const scaled = (text: string): number => {
   const [, digits = '', unit = ''] = /^([\d.]+)(.*)$/.exec(text) ?? []
   return Number(digits) * (factors[unit] ?? Number.NaN)

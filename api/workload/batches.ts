@@ -1,4 +1,5 @@
-// What the public port of the built-in node answers to a wallet: batches of requests, and the transfers of a block.
+// The schemas of the built-in node's answers to the wallet with which a run sends and checks transactions: the results
+// of a batch of requests, and the transfers of a block.
 import { z } from 'zod'
 
 /** The limits of one request to /v1/batch. */

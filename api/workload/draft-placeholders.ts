@@ -1,5 +1,6 @@
 // The placeholders in the texts of a draft, which is a generated transaction or query before it is signed.
 // They stand for what differs between two runs. The code is pure.
+// A draft's *label* is its number within the run. A *family* is a kind of chain, such as Cosmos or Ethereum.
 import { didYouMean } from '../parsing/explain.ts'
 import { milliseconds } from '../values/units.ts'
 import type { Draft, DraftValue } from './generator.ts'

@@ -1,6 +1,8 @@
 // The schemas with which the runner calls a `TransactionGenerator` (generator.ts) in a sidecar. A call is a request to
 // the administration port: POST /v1/generator/RUN/METHOD, where RUN is the name of the run and the body is
 // the argument.
+// A generator proposes unusual transactions, and a *draft* is one such transaction or query before it is signed.
+// generator.ts describes the fields of these schemas.
 import { z } from 'zod'
 import { truncated } from '../../foundation/text/truncated.ts'
 import { printable } from '../observing/log-line.ts'

@@ -1,7 +1,7 @@
-// What a workload did and saw, in the same form for every chain: its operations, and the results of blocks.
-//
-// The state of a chain is a map from keys to texts. A key may stand for a balance, a nonce, a coin, a slot of a
-// contract or a key of a store. A transaction changes some keys, and the chain publishes the order, so the judge can
+// What a workload did and saw, in the same form for every chain. The *workload* is the transactions and reads that a
+// run sends. Each such request with its answer is an *operation*. A *reading* is one node's answer about the results of
+// a block. The state of a chain is a map from keys to texts. A key may stand for a balance, a nonce, a coin, a slot of
+// a contract or a key of a store. A transaction changes some keys, and the chain publishes the order, so the judge can
 // replay it.
 
 import { z } from 'zod'

@@ -1,6 +1,9 @@
 import type { FundingSend } from './operations.ts'
 
-/** How far a wallet has come with what must be on the chain before its first order. */
+/**
+ * The result of `Wallet.prepare` (wallet.ts). Before a run can send transactions through a node, the node's wallet may
+ * have to fund accounts or deploy a contract. The workload calls `prepare` repeatedly until that is done.
+ */
 export interface WalletPreparation {
   /**
    * The state tells the workload what to do next:

@@ -1,5 +1,7 @@
-// The calls of a wallet as they cross the administration port: POST /v1/wallet/METHOD, with the argument as the body.
-// Objects keep the fields that are not listed here, because both ends are of the same version.
+// The schemas of the argument and the result of each method of a `Wallet` (wallet.ts), through which a run sends
+// transactions to one node and reads from it. The runner calls the wallet in a node's sidecar with POST
+// /v1/wallet/METHOD on the administration port, and the argument is the body. Objects keep the fields that are not
+// listed here, because both ends are of the same version.
 
 import { z } from 'zod'
 import { surveyRequestSchema, surveyResultSchema } from '../observing/answers.ts'

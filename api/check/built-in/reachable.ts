@@ -32,6 +32,7 @@ export function checkReachable({ spec }: Testnet): RuleViolation[] {
   })
 }
 
+/** Returns why this group cannot be behind NAT, or undefined if it can. */
 function problemOf(group: TestnetGroup, spec: Testnet['spec']): Problem | undefined {
   if (runsClients(spec)) return problems.clients
   if (group.role === 'bootstrap' || group.role === 'light') return problems[group.role]

@@ -6,7 +6,7 @@ import type { StackName } from '../../testnet/stacks.ts'
 import type { Testnet } from '../../testnet/testnet.ts'
 
 /** Each of these fields applies to only one stack. */
-const owned: readonly { readonly stack: StackName; readonly field: string }[] = [
+const stackFields: readonly { readonly stack: StackName; readonly field: string }[] = [
   { stack: 'gossipsub', field: 'network.gossipsub' },
   { stack: 'gossipsub', field: 'network.discovery.dht' },
   { stack: 'gossipsub', field: 'websocket' },
@@ -29,7 +29,7 @@ export function checkStack({ spec }: Testnet): RuleViolation[] {
     }),
   ]
   return layers.flatMap(([layer, path]) =>
-    owned
+    stackFields
       .filter(own => own.stack !== stack && valueAt(layer, own.field.split('.')) !== undefined)
       .map(own => ({
         path: [...path, ...own.field.split('.')],

@@ -1,4 +1,6 @@
 // Rules of `exec.api`, and of the requests beside it, such as `exec.submit`.
+// They say how Trellis talks to a client over HTTP. `exec.api` names a standard API, for which Trellis has a reader, or
+// is a *mapping*: the requests and JSONata expressions with which Trellis reads any other API.
 import { describeApi } from '../../../clients/families/specs.ts'
 import { isRounded } from '../../../foundation/json/exact-json.ts'
 import { syntaxNodesOf } from '../../../foundation/json/jsonata-syntax.ts'
@@ -76,7 +78,10 @@ export function checkClientApi(exec: ExecSettings, known: readonly string[], spe
   ]
 }
 
-/** Refuses a request that ignores what it is about, because its answers would be taken for those of a faulty client. */
+/**
+ * Refuses a `submit`, `lookup` or `read` that does not use its variables, such as a lookup without `$id`. Such a
+ * request would get wrong answers, and the verdict would blame the client for them.
+ */
 function checkVariables(exec: ExecSettings): RuleViolation[] {
   const demand = (field: 'submit' | 'lookup' | 'read', name: string, fix: string): RuleViolation[] =>
     new RegExp(String.raw`\$${name}\b|\{${name}\}`).test(JSON.stringify(exec[field] ?? ''))
@@ -153,6 +158,7 @@ function checkReader({ standard, ...api }: ApiSettings, { submit }: ExecSettings
   ]
 }
 
+/** Checks that `api.url` is an http or https URL, and that `api.tls` fits it. */
 function checkUrl({ url = '{url}', tls }: ApiSettings, isAttached: boolean): RuleViolation[] {
   const { protocol = '' } = URL.parse(fill(url, name => (name === 'url' ? 'http://node' : '1'))) ?? {}
   const example = isAttached ? '{url}/rpc' : 'http://{host}:{port.api}/rpc'

@@ -65,6 +65,7 @@ export function checkExec({ spec }: Testnet): RuleViolation[] {
 }
 
 const when = (condition: unknown, violation: RuleViolation): RuleViolation[] => (condition ? [violation] : [])
+/** Returns the violation of a field that cannot be combined with the field `besides`. */
 const refused = (path: Path, besides: string, fix: string): RuleViolation => ({
   path,
   atKey: true,
@@ -195,6 +196,7 @@ export function checkPortNumbers(
   })
 }
 
+/** Checks that each of `exec.processes` has a name of its own, and names only TCP ports that the client has. */
 function checkProcesses(client: ClientSettings, spec: Spec): RuleViolation[] {
   const tcp = tcpPortsOf(client, spec)
   return (client.exec?.processes ?? []).flatMap(({ name, listens, connects }, index, all) => [

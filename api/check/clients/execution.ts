@@ -60,6 +60,7 @@ export function checkExecution({ spec }: Testnet): RuleViolation[] {
   return [...violations, ...spec.groups.flatMap((group, index) => checkGroup(group, index, execution))]
 }
 
+/** Refuses a role that does not work with an execution client, and a preset other than that in `chain.execution`. */
 function checkGroup({ role, client }: TestnetGroup, index: number, execution: string): RuleViolation[] {
   const violations: RuleViolation[] = []
   if (unfitRoles[role] !== null)

@@ -42,6 +42,7 @@ const wordsOf = (name: string): string =>
     .sort()
     .join('.')
 
+/** Returns the advice for an unknown placeholder: a similar known name, or else the list of known names. */
 function fixOf(name: string, known: readonly string[]): string {
   if (`{${name}}` === OWN_NODE)
     return 'it is Node.js only as the first word of a command; the name of the node is {name}'

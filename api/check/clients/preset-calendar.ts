@@ -1,4 +1,6 @@
 // Rules that keep the calendar of a Testnet and the settings of its clients from disagreeing.
+// A preset knows the periods and forks of its client, such as the length of an epoch, and the setting that controls
+// each. Trellis derives those settings from `chain.calendar`.
 
 import { placeholdersIn } from '../../client/placeholders.ts'
 import type { RuleViolation } from '../../parsing/errors.ts'
@@ -35,6 +37,10 @@ function checkShortPeriods(periods: readonly PresetPeriod[], { chain }: Spec): R
   return [{ path: ['spec', 'chain', 'periods'], message: 'the preset has no short periods', fix }]
 }
 
+/**
+ * Checks the entry of `chain.calendar` for one period of the preset. The entry must use the field that the preset
+ * knows, have a value that the client's setting accepts, and agree with what the Testnet sets in the client directly.
+ */
 function checkEntry(period: PresetPeriod, { chain }: Spec): RuleViolation | undefined {
   const { name, field, setting, set, byDefault, imposed } = period
   const { wait: _, ...written } = chain.calendar?.[name] ?? {}
@@ -60,9 +66,11 @@ function checkEntry(period: PresetPeriod, { chain }: Spec): RuleViolation | unde
   }
   if (value.amount < (measurePeriod(period, setting.least)?.amount ?? 0))
     return refusal(`is too low for \`${setting.name}\``, `write at least ${setting.least}`)
-  const own = set.find(differs)
-  if (own === undefined) return undefined
-  const what = own ? `sets \`${setting.name}\` to ${own}` : `turns \`${setting.name}\` off, or replaces ${setting.file}`
+  const conflicting = set.find(differs)
+  if (conflicting === undefined) return undefined
+  const what = conflicting
+    ? `sets \`${setting.name}\` to ${conflicting}`
+    : `turns \`${setting.name}\` off, or replaces ${setting.file}`
   return refusal(`is ${imposed}, but this file also ${what}`, 'remove one of the two: Trellis derives the other')
 }
 

@@ -21,6 +21,7 @@ import { blockIntervalOf, protocolOf, type Testnet } from '../../testnet/testnet
 import { byteCount, fractionParts } from '../../values/units.ts'
 import type { Rule } from '../cluster/rules.ts'
 
+/** Returns whether a testnet of this protocol can have nodes of this role. */
 function hasRole(protocol: ForeignProtocol, role: Role): boolean {
   const { hasSeeds, whyNoTwins } = describeProtocol(protocol)
   return [...producerRoles, 'full', 'load', hasSeeds && 'bootstrap', !whyNoTwins && 'twin'].includes(role)
@@ -154,6 +155,7 @@ export function checkFamilyFields({ spec: { chain, load } }: Testnet): RuleViola
   return [...stray, { path: ['spec', 'load', 'payload'], message, fix: `write at most ${payload.mostBytes}B` }]
 }
 
+/** Refuses a quorum below one half. */
 function checkQuorum(quorum: string): RuleViolation[] {
   const { numerator, denominator } = fractionParts(quorum)
   if (2 * numerator >= denominator) return []
@@ -161,6 +163,7 @@ function checkQuorum(quorum: string): RuleViolation[] {
   return [{ path: ['spec', 'chain', 'finality', 'quorum'], message, fix: 'write `1/2` for a majority' }]
 }
 
+/** Refuses `promises.finalityDistance` unless the finality is `checkpoints` or `reported`. */
 function checkPromises({ chain: { promises = {} } }: Testnet['spec'], protocol: ForeignProtocol): RuleViolation[] {
   const { finality = promisesOfProtocol[protocol].finality, finalityDistance } = promises
   if (finalityDistance === undefined || finality === 'checkpoints' || finality === 'reported') return []
@@ -168,6 +171,7 @@ function checkPromises({ chain: { promises = {} } }: Testnet['spec'], protocol: 
   return [{ path, atKey: true, message: `does not apply with \`finality: ${finality}\``, fix: 'remove it' }]
 }
 
+/** Refuses `promises.emptyBlocks: false` if Trellis has no way to send the transactions that the blocks need. */
 function checkTransactionSource({ chain, groups }: Testnet['spec']): RuleViolation[] {
   const canSubmit = chain.protocol !== 'exec' || groups.some(({ client }) => sendsTransactions(client?.exec))
   if (canSubmit || chain.promises?.emptyBlocks !== false) return []
@@ -175,6 +179,7 @@ function checkTransactionSource({ chain, groups }: Testnet['spec']): RuleViolati
   return [{ path: ['spec', 'chain', 'promises', 'emptyBlocks'], message, fix: 'give its clients `exec.submit`' }]
 }
 
+/** Refuses a static topology in a testnet with seed nodes, which have the role `bootstrap`. */
 function checkSeeds({ groups, network }: Testnet['spec'], protocol: ForeignProtocol): RuleViolation[] {
   const hasSeeds = hasRole(protocol, 'bootstrap') && groups.some(({ role }) => role === 'bootstrap')
   if (!hasSeeds || network.topology.shape === 'discovered') return []

@@ -1,4 +1,7 @@
 // Rules of `spec.releases`, and of the `release` of a group.
+// A Testnet names two builds of its client, `previous` and `next`, to test an upgrade. `sideBySide` promises that both
+// can run in one network. Without that promise, the previous release halts at a height, and the next one continues from
+// there.
 
 import { placeholdersIn } from '../../client/placeholders.ts'
 import { maintenancePlaceholders } from '../../control/maintenance.ts'
@@ -68,6 +71,7 @@ function checkBuild(spec: Spec, name: ReleaseName): RuleViolation[] {
     .map(violation => ({ ...violation, path: at(name, ...violation.path) }))
 }
 
+/** Checks that `downgrade`, `syncsOldBlocks` and `halt` fit `sideBySide`, and that `halt` is complete. */
 function checkPromises({ sideBySide, downgrade, syncsOldBlocks, halt }: Releases): RuleViolation[] {
   const known = ['height', ...maintenancePlaceholders]
   const unknown = placeholdersIn(halt?.command).find(name => !known.includes(name) && !name.startsWith('port.'))
@@ -99,8 +103,8 @@ function checkPromises({ sideBySide, downgrade, syncsOldBlocks, halt }: Releases
 }
 
 /**
- * Where the releases cannot run side by side, a node must start with the one that fits the first block that it
- * executes.
+ * Checks the release with which each group starts. If the releases cannot run side by side, a node must start with the
+ * release that fits the first block that it executes.
  */
 function checkStarts({ groups }: Spec, { sideBySide, syncsOldBlocks, halt }: Releases): RuleViolation[] {
   if (sideBySide || groups.every(({ release }) => release === 'next')) return []

@@ -1,4 +1,5 @@
-// Rules of `spec.scripts`, and the words of a Testnet that name files beside it.
+// Rules of `spec.scripts`, in which a Testnet carries the files that its commands need. This file also finds the words
+// of those commands that are paths relative to the Testnet's file, such as `./start.sh`.
 
 import { apiSettingsOf } from '../../client/client-api.ts'
 import { commandIn } from '../../client/exec.ts'
@@ -12,6 +13,7 @@ import type { Testnet } from '../../testnet/testnet.ts'
 
 type Spec = Testnet['spec']
 
+/** A word of a command that names a file. `path` is the place of the command in the Testnet document. */
 export interface PathWord {
   readonly word: string
   readonly path: Path
@@ -45,15 +47,16 @@ export function pathWordsOf({ groups, services = [], bridges = [], releases }: S
     scan(name, ['releases', 'halt', 'command'], releases?.halt?.command)
     // `client.command` or the command of a release replaces the program of `exec.command`, which is then not needed.
     const isReplaced = releaseName.options.every(release => releases?.[release]?.command ?? command)
-    const own = (field: Path, words: readonly string[] = []): void => {
+    const scanExec = (field: Path, words: readonly string[] = []): void => {
       const skipped = isReplaced && words[0] === exec.command?.[0] ? 1 : 0
       scan(name, [...at, 'exec', ...field], words.slice(skipped), skipped)
     }
-    for (const field of ['command', 'status', 'watch', 'stored'] as const) own([field], exec[field])
-    for (const field of ['submit', 'produce'] as const) own([field], commandIn(exec[field]))
-    for (const { change, action } of describedChanges(exec.validators)) own(['validators', change], commandIn(action))
-    for (const field of ['setup', 'prepare'] as const) exec[field]?.map((words, each) => own([field, each], words))
-    exec.processes?.map((process, each) => own(['processes', each, 'command'], process.command))
+    for (const field of ['command', 'status', 'watch', 'stored'] as const) scanExec([field], exec[field])
+    for (const field of ['submit', 'produce'] as const) scanExec([field], commandIn(exec[field]))
+    for (const { change, action } of describedChanges(exec.validators))
+      scanExec(['validators', change], commandIn(action))
+    for (const field of ['setup', 'prepare'] as const) exec[field]?.map((words, each) => scanExec([field, each], words))
+    exec.processes?.map((process, each) => scanExec(['processes', each, 'command'], process.command))
   }
   for (const [index, { name, command, prepare = [], progress }] of services.entries()) {
     scan(name, ['services', index, 'command'], command)

@@ -1,4 +1,4 @@
-// Rules of `spec.services`.
+// Rules of `spec.services`. A service is a program beside the chain, such as an indexer.
 
 import { dependencyOrder } from '../../../foundation/dependency-order.ts'
 import { placeholdersIn } from '../../client/placeholders.ts'
@@ -27,6 +27,7 @@ import { checkTexts } from './placeholders.ts'
 
 type Spec = Testnet['spec']
 
+/** With this rule the Kubernetes API server demands an image for each service. */
 export const serviceRules: readonly Rule[] = [
   { ...needsImage('spec.services[]'), message: 'is missing: in a cluster, name the image in which the service runs' },
 ]
@@ -101,6 +102,7 @@ function checkPorts({ ports = {} }: ServiceSettings): RuleViolation[] {
   ]
 }
 
+/** Checks the placeholders in the service's texts, and the requests of `progress` and `compare`. */
 function checkRequests(service: ServiceSettings): RuleViolation[] {
   const { command, env, files, prepare, ports = {}, progress, compare } = service
   // The sidecar refuses a variable that does not exist, because some depend on what the nodes report.
@@ -129,6 +131,7 @@ function checkRequests(service: ServiceSettings): RuleViolation[] {
   ]
 }
 
+/** Checks `progress`, which is either a request or a command, with expressions that read the result. */
 function checkProgress(
   { command, ...request }: NonNullable<ServiceSettings['progress']>,
   known: readonly string[],

@@ -21,6 +21,7 @@ export function checkSync({ spec }: Testnet): RuleViolation[] {
   })
 }
 
+/** Checks the groups of a testnet whose clients can sync from a snapshot. `first` is the first snapshot's height. */
 function checkStateSync(spec: Testnet['spec']): RuleViolation[] {
   const protocol = protocolOf(spec)
   const first = firstSnapshotHeight(spec)

@@ -1,4 +1,5 @@
-// Rules of `pod` and `expose`. The API server checks the rest, in the objects that the operator makes of them.
+// Rules of a Testnet's Kubernetes settings: `pod`, and `expose`, which opens a group's endpoints to applications. The
+// API server checks the rest when the operator creates Pods and Services from these settings.
 
 import { type Expose, MAX_EXPOSED_HOSTS } from '../../cluster/expose.ts'
 import type { PodOptions } from '../../cluster/pod-options.ts'
@@ -28,6 +29,7 @@ export const checkPod = (pod: PodOptions | undefined, path: Path): RuleViolation
   ...checkPodContents(pod, path),
 ]
 
+/** Returns a violation for each key of `values` that matches the pattern of reserved keys. */
 const reserved = (values: object | undefined, pattern: RegExp, path: Path): RuleViolation[] =>
   Object.keys(values ?? {})
     .filter(key => pattern.test(key))
@@ -38,6 +40,7 @@ const reserved = (values: object | undefined, pattern: RegExp, path: Path): Rule
       fix: 'use a key of your own',
     }))
 
+/** Checks that `from` admits the callers that the Service's type and routes imply, and that routes have hosts. */
 function checkExpose(expose: Expose, path: Path): RuleViolation[] {
   const { type = 'ClusterIP', from, annotations } = expose
   const violations = reserved(annotations, RESERVED_ANNOTATION, [...path, 'annotations'])

@@ -10,7 +10,7 @@ import { pathParts } from '../../testnet/scripts.ts'
 const OWN_FOLDERS = ['/etc/trellis', TOOLS_FOLDER, SCRIPTS_FOLDER, '/var/lib/trellis']
 const OWN_VARIABLE = /^(POD_NAME|HOME|TRELLIS_.*)$/
 
-const countOf = (...given: readonly unknown[]): number => given.filter(each => each !== undefined).length
+const countDefined = (...given: readonly unknown[]): number => given.filter(each => each !== undefined).length
 
 function overlapsOwnFolder(mountPath: string): boolean {
   const path = `/${pathParts(mountPath).join('/')}/`.replace('//', '/')
@@ -24,39 +24,39 @@ export function checkPodContents(pod: PodOptions | undefined, path: Path): RuleV
   const refuse = (condition: unknown, at: Path, message: string, fix: string): void => {
     if (condition) violations.push({ path: [...path, ...at], message, fix })
   }
-  const once = (field: string, key: string, values: readonly string[]): void => {
+  const refuseDuplicates = (field: string, key: string, values: readonly string[]): void => {
     for (const [index, value] of values.entries())
       refuse(values.indexOf(value) < index, [field, index, key], `\`${value}\` is used twice`, 'remove one')
   }
-  once(
+  refuseDuplicates(
     'env',
     'name',
     env.map(({ name }) => name),
   )
-  once(
+  refuseDuplicates(
     'volumes',
     'name',
     volumes.map(({ name }) => name),
   )
-  once(
+  refuseDuplicates(
     'volumeMounts',
     'mountPath',
     volumeMounts.map(({ mountPath }) => mountPath),
   )
   for (const [index, { name, value, valueFrom }] of env.entries()) {
     refuse(OWN_VARIABLE.test(name), ['env', index, 'name'], 'is set by Trellis', 'write it in `client.env`')
-    const sources = countOf(value, valueFrom?.secretKeyRef, valueFrom?.configMapKeyRef)
+    const sources = countDefined(value, valueFrom?.secretKeyRef, valueFrom?.configMapKeyRef)
     refuse(sources !== 1, ['env', index], 'needs one source', 'write `value`, or `valueFrom` with one of its fields')
   }
   for (const [index, { secretRef, configMapRef }] of envFrom.entries())
     refuse(
-      countOf(secretRef, configMapRef) !== 1,
+      countDefined(secretRef, configMapRef) !== 1,
       ['envFrom', index],
       'needs one source',
       'write `secretRef` or `configMapRef`',
     )
   for (const [index, volume] of volumes.entries()) {
-    const kinds = countOf(...volumeKinds.map(kind => volume[kind]))
+    const kinds = countDefined(...volumeKinds.map(kind => volume[kind]))
     refuse(kinds !== 1, ['volumes', index], 'needs one source', `write one of ${volumeKinds.join(', ')}`)
   }
   for (const [index, { name, mountPath }] of volumeMounts.entries()) {

@@ -1,4 +1,5 @@
-// The observer of a selected pod runs in the node image and only sends requests to that pod.
+// Rules of groups that select existing pods with `pods`. Each such pod is read by an observer, which runs in Trellis'
+// own image and only sends requests to that pod. It has neither the client's programs nor its files.
 import { apiSettingsOf } from '../../client/client-api.ts'
 import type { RuleViolation } from '../../parsing/errors.ts'
 import { valueAt } from '../../parsing/explain.ts'

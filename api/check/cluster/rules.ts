@@ -1,6 +1,7 @@
-// Rules between fields as an API server can judge them: CEL (https://kubernetes.io/docs/reference/using-api/cel/) in
-// the custom resource definitions. An API server refuses rules whose cost it cannot bound, and they cannot read a field
-// that has several forms, such as `client`.
+// The types of the validation rules that a Kubernetes API server enforces, and functions that write parts of them. The
+// rules are CEL (https://kubernetes.io/docs/reference/using-api/cel/), and go into the custom resource definitions. An
+// API server refuses a rule whose cost it cannot bound. A rule cannot read a field that has several types, such as
+// `client`, so an admission policy checks those fields.
 import { producerRoles } from '../../testnet/roles.ts'
 
 /** A validation rule of a custom resource definition. */
@@ -29,6 +30,7 @@ export interface PolicyValidation {
   readonly messageExpression: string
 }
 
+/** All that the API server checks of one kind, such as Testnet, besides the schema. */
 export interface KindRules {
   readonly rules: readonly Rule[]
   /** The rules that read a field with several forms. */

@@ -1,6 +1,6 @@
-// The rules of a Testnet for the API server: what cannot change, which nodes of others it may select, and what only a
-// cluster needs. The operator checks all other rules with the functions of this folder, and reports them in a condition
-// (ADR 29).
+// The rules of a Testnet that the Kubernetes API server enforces: which fields cannot change, how a Testnet may select
+// existing pods, and which fields only a cluster needs. The operator checks all other rules with the functions of
+// api/check/, and reports violations in a condition (ADR 29).
 
 import { familyRules } from '../../../clients/families/specs.ts'
 import { ONLY_PODS } from '../../cluster/pod-members.ts'
@@ -10,6 +10,7 @@ import { CLIENTS_IN_CEL, resolvedValidations } from '../resolved.ts'
 import type { KindRules, PolicyValidation, Rule } from './rules.ts'
 import { unchangeableRules } from './unchangeable.ts'
 
+/** These fields work only on one machine, so a cluster refuses them. */
 const localFields = [
   { path: 'spec', field: 'compose' },
   ...['nodes', 'commands', 'containers'].map(field => ({ path: 'spec.groups[]', field })),

@@ -22,6 +22,7 @@ const VOLUMES = 'because the volumes of a group cannot change'
 // A group of validators cannot be replaced, because the validators of a new group would have no weight.
 const NEW_GROUP = `${NEW_TESTNET}, or replace a group without validators with a group of another name`
 
+/** Returns the entries that fix the presence and the size of `storage` at this place of the spec. */
 const storageOf = (at: Unchangeable['at'], fix = NEW_GROUP): readonly Unchangeable[] => [
   { at, field: 'storage', compare: 'presence', message: `cannot be added or removed, ${VOLUMES}`, fix },
   { at, field: 'storage.size', message: `cannot change, ${VOLUMES}`, fix },
