@@ -70,7 +70,7 @@ const endpointOf = (folder: string, { name, address }: NodeRecord): NodeEndpoint
   adminToken: (readJson(nodeConfigFile(folder, name)) as SidecarConfig | undefined)?.adminToken,
 })
 
-/** An attached container has no node supervisor, so its engine runs the command. */
+/** Returns the `Exec` of an attached container. That has no node supervisor, so its engine runs the commands. */
 const execInAttached =
   (record: TestnetRecord, latest: () => NodeRecord): Exec =>
   async (words, request) => {

@@ -1,5 +1,6 @@
 // Prepares a testnet whose nodes Trellis does not configure: those that the Testnet lists by URL, or selects among
 // containers. It writes the configurations of their observers, and asks each node for its identity.
+// An *observer* is the part of Trellis that reads one node through its API.
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

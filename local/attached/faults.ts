@@ -46,6 +46,7 @@ export function commandFaults(folder: string, file: string, nodes: readonly Node
   }
 }
 
+/** Returns the `NodeHold` that kills, stops and pauses one node with the user's commands, and undoes that later. */
 function commandHold(folder: string, node: string, run: RunCommand): NodeHold {
   let last: Undoable | undefined
 
@@ -55,6 +56,7 @@ function commandHold(folder: string, node: string, run: RunCommand): NodeHold {
     await undone
   }
 
+  /** Runs the command, and has the testnet supervisor confirm that the node no longer answers. */
   async function silence(command: FaultCommand): Promise<ProcessAct> {
     // A frozen node cannot shut down.
     await undo()
@@ -86,6 +88,7 @@ function commandCuts(nodes: ReadonlyMap<string, NodeSpec>, run: RunCommand): (no
   })
   const inTurn = pLimit(1)
 
+  /** Cuts each link that the rule names and that is not cut yet. */
   async function put(node: string, { id, classes }: LinkRow): Promise<void> {
     const others = [...new Set(classes.flatMap(({ peers }) => peers.map(({ name }) => name)))]
     // A command that names no other node isolates the node, so it runs once, and only if all links are cut.
@@ -100,6 +103,7 @@ function commandCuts(nodes: ReadonlyMap<string, NodeSpec>, run: RunCommand): (no
     }
   }
 
+  /** Heals the links that only this rule has cut. Returns a status only if a command has failed. */
   async function end(node: string, id: string): Promise<FaultStatus | undefined> {
     let failure: string | undefined
     for (const { key, held: cut } of cuts.all) {

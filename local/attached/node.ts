@@ -62,6 +62,7 @@ export class AttachedNode {
   /** Does nothing, because such a node has no log and no limits to check. */
   async poll(): Promise<void> {}
 
+  /** Lets a subclass act once the observer runs. */
   protected onObserving(): void {}
 
   /** Lets a subclass report the state and its reason, if it knows them from another source than the node's answers. */
@@ -74,6 +75,7 @@ export class AttachedNode {
     this.#options.onChange()
   }
 
+  /** Starts the observer, and copies the node's state into its record until `stop`. */
   async #observe(): Promise<void> {
     // These modules are loaded on demand, because other testnets do not need them.
     const { serveAttached } = await import('../../clients/observer/listed/serve.ts')

@@ -59,6 +59,7 @@ export function runUndoable(first: NamedCommand, second: NamedCommand, cwd: stri
   if (!child) return { done: succeed(undoing, second), undo: async () => {} }
   const doing = new RunningCommand(child, { timeoutMs, keepsDaemons: true })
 
+  /** Waits for the command. Throws an Error that quotes its output unless it exits with 0 in time. */
   async function succeed(running: RunningCommand, { name }: NamedCommand): Promise<void> {
     const command = `the command \`${name}\``
     const { exit } = await running.finish().catch((error: Error) => {

@@ -1,6 +1,8 @@
 // The testnet supervisor's client of the *engine agent*. That is a helper container in Docker or Podman, whose program
 // is in agent/. It tunnels connections to the nodes, applies link rules, pauses and kills containers, and cleans up
 // when the testnet supervisor dies. See ADR 27.
+// A *hold* keeps a container paused or down for a fault. The *owner* is a label on all that the engine has of one
+// testnet.
 
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'
@@ -54,13 +56,14 @@ interface Tracked {
   readonly id: string
   readonly gate: GateTerms | undefined
   /**
-   * Resolves with the `lifeOf` the container whose network the engine agent has entered, or undefined if there is none.
+   * Resolves when the engine agent has entered the container's network, with the result of `startIdOf`. The value is
+   * undefined if the container is down.
    */
   readonly entered: Promise<string | undefined>
 }
 
 /** Returns a text that identifies the present start of a container, or undefined if the container is down. */
-const lifeOf = (info?: Dockerode.ContainerInspectInfo): string | undefined =>
+const startIdOf = (info?: Dockerode.ContainerInspectInfo): string | undefined =>
   info && ['running', 'paused'].includes(info.State.Status) ? `${info.Id} ${info.State.StartedAt}` : undefined
 
 /** Returns why Trellis must not write rules in the container's network, or undefined if it may. */
@@ -278,6 +281,7 @@ export class EngineAgent {
     }
   }
 
+  /** Lets all held containers run again, directly through the engine, because the engine agent is gone. */
   #undoHolds(): Promise<unknown> {
     const { docker } = this.#engine
     this.#undone ??= Promise.all(
@@ -295,6 +299,7 @@ export class EngineAgent {
     await second.links.begin({ nodes }).finally(() => second.close())
   }
 
+  /** Passes the engine's events to `onEvent`, and enters the new network of each tracked container that starts. */
   async #followEvents(): Promise<never> {
     const input = await this.#engine.docker.getEvents({
       filters: { type: ['container'] },
@@ -310,6 +315,7 @@ export class EngineAgent {
     throw new Error('the engine no longer reports its events')
   }
 
+  /** Calls `track` again for the container with this id, after it has started or ended. */
   async #retrack(id: string): Promise<void> {
     await Promise.all([...this.#tracked].map(([node, each]) => each.id === id && this.track(node, id)))
   }
@@ -323,7 +329,7 @@ export class EngineAgent {
     const { rpc, image, labels, container } = this.#agent
     const inspect = () => unlessMissing(docker.getContainer(id).inspect())
     const info = await inspect()
-    const life = lifeOf(info)
+    const life = startIdOf(info)
     if (this.#closed || (life && life === before)) return before
     await rpc.call.leave(node)
     if (!info || !life) return undefined
@@ -357,7 +363,7 @@ export class EngineAgent {
       // If the container has ended meanwhile, the engine needs a moment to notice. Its next start causes
       // another attempt.
       await pause(NOTICE_END_MS)
-      if (lifeOf(await inspect()) !== life) return undefined
+      if (startIdOf(await inspect()) !== life) return undefined
       const message = `the agent of Trellis cannot enter the network of ${node}, which ${refusalOf(info) ?? 'runs'}: ${engineMessage(error)}`
       throw new LocalError('no-engine', message, 'give the container a network of its own, and the default runtime')
     }

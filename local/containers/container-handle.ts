@@ -63,12 +63,13 @@ export class ContainerHandle implements SupervisedHandle {
   #id = ''
   #rpc: RpcConnection<FollowerCalls> | undefined
   /** The end of the queue in which actions and repairs run one at a time. */
-  #turn: Promise<unknown> = Promise.resolve()
+  #queueEnd: Promise<unknown> = Promise.resolve()
   #phase: 'unwanted' | 'wanted' | 'over' = 'unwanted'
   #isStarting = true
   #status: ProcessStatus = { state: 'stopped', pid: null, restarts: 0, hasCrashed: false }
   #logStart = 0
   #lastExitAt = 0
+  /** The times at which the container has ended unexpectedly, for the restart policy. */
   #losses: number[] = []
   #interruptions: Interruption[] = []
   #programs: NodeRecord['programs']
@@ -83,8 +84,8 @@ export class ContainerHandle implements SupervisedHandle {
     this.#hooks = hooks
     this.#log = nodeLogFile(session.folder, node.name)
     session.events.on('container', (id, action) => {
-      if (id === this.#id && action === 'pause') this.#interrupt('Paused', 'somebody paused the container', {})
-      if (id === this.#id && action === 'unpause') this.#settle()
+      if (id === this.#id && action === 'pause') this.#beginInterruption('Paused', 'somebody paused the container', {})
+      if (id === this.#id && action === 'unpause') this.#endInterruption()
     })
   }
 
@@ -119,13 +120,13 @@ export class ContainerHandle implements SupervisedHandle {
         if (!State.Running) throw new Error(`${containerEndText(State)}: ${tailLog(this.#log, 1, this.#logStart)}`)
       }
     }
-    await this.#describe([id, ...((await this.#hooks.prepare?.(id)) ?? [])])
+    await this.#recordContainers([id, ...((await this.#hooks.prepare?.(id)) ?? [])])
     this.user ??= await rpc.call.user()
     await rpc.call.follow(this.#lastExitAt, this.#isStarting)
-    this.#settle()
+    this.#endInterruption()
     if (this.#phase === 'wanted') await rpc.call.start(false)
     this.#rpc = rpc
-    void rpc.closed.then(() => this.#rpc === rpc && this.#lose())
+    void rpc.closed.then(() => this.#rpc === rpc && this.#onConnectionLost())
   }
 
   start(): void {
@@ -153,12 +154,12 @@ export class ContainerHandle implements SupervisedHandle {
     // A replacement that is under way must end first, or it could create a container after the site has removed them
     // all.
     this.#rpc?.close()
-    await this.#turn
+    await this.#queueEnd
   }
 
   act(action: NodeAction, { build, ...options }: ActionOptions = {}): Promise<ProcessAct> {
-    return this.#inTurn(async () => {
-      if (build || action === 'restore') return await this.#swap(build, options.until)
+    return this.#enqueue(async () => {
+      if (build || action === 'restore') return await this.#switchBuild(build, options.until)
       if (action === 'extend-build') {
         if (this.#builds.other) this.#leases.keep('build', undefined, options.until)
         return { pid: null }
@@ -175,12 +176,13 @@ export class ContainerHandle implements SupervisedHandle {
     return readinessOf(this.#node.address.host, this.#node.address.http)
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#turn.then(work)
-    this.#turn = done.catch(() => {})
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#queueEnd.then(work)
+    this.#queueEnd = done.catch(() => {})
     return done
   }
 
+  /** Connects to the node supervisor through the engine agent, and passes its reports on. */
   async #connect(): Promise<RpcConnection<FollowerCalls>> {
     const { agent, folder } = this.#session
     const { adminToken } = readJson(nodeConfigFile(folder, this.#node.name)) as SidecarConfig
@@ -201,13 +203,13 @@ export class ContainerHandle implements SupervisedHandle {
         this.#reports.exits([exitSchema.parse(exit)])
         this.#lastExitAt = Math.max(this.#lastExitAt, exit.at)
       },
-      stopping: () => void this.#interrupt('Stopped', 'the container got SIGTERM'),
+      stopping: () => void this.#beginInterruption('Stopped', 'the container got SIGTERM'),
     }
     return connectRpc(socketChannel(socket, POD_CALLS.maxChars), reports)
   }
 
   /** Records the node's address, and the images that these containers run. */
-  async #describe(ids: readonly string[]): Promise<void> {
+  async #recordContainers(ids: readonly string[]): Promise<void> {
     const { engine } = this.#session
     const all = await Promise.all(ids.map(id => engine.docker.getContainer(id).inspect()))
     const images = all.map(async ({ Config, Image }) => ({
@@ -225,14 +227,14 @@ export class ContainerHandle implements SupervisedHandle {
    * Handles the loss of the connection to the node supervisor, and starts the container again. No fault closes that
    * connection, so something else has ended the container.
    */
-  #lose(): void {
+  #onConnectionLost(): void {
     this.#rpc = undefined
     if (this.#phase === 'over' || this.#session.signal.aborted) return
     const last = this.#interruptions.at(-1)
     const isExplained = last?.takes && last.to === null
     const lostAt = Date.now()
     this.#report({ state: 'waiting', reason: 'its container has ended' })
-    this.#inTurn(async () => {
+    this.#enqueue(async () => {
       const container = this.#session.engine.docker.getContainer(this.#id)
       await Promise.allSettled([container.wait({ abortSignal: AbortSignal.timeout(stopGraceMs()) })])
       const ended = await container.inspect().catch(() => undefined)
@@ -254,17 +256,18 @@ export class ContainerHandle implements SupervisedHandle {
     if (exit && !exit.isOfMachine) {
       this.#reports.exits([exit])
       this.#report({ reason: message })
-    } else this.#interrupt(exit ? 'OOMKilled' : 'Ended', message, { takes: 'process', from: at })
+    } else this.#beginInterruption(exit ? 'OOMKilled' : 'Ended', message, { takes: 'process', from: at })
     return message
   }
 
+  /** Starts the container again and connects to it. With `isNew`, a new container replaces it first. */
   async #reopen(isNew: boolean): Promise<void> {
     if (this.#phase === 'over') throw new ConnectionLost('the testnet is being taken down')
     await this.open(isNew ? await this.#hooks.recreate(this.#builds.other ?? this.#builds.kept, this.#id) : this.#id)
   }
 
   /** Gives the node this build, or its own build again if `build` is undefined. */
-  async #swap(build: OtherBuild | undefined, until: number | undefined): Promise<ProcessAct> {
+  async #switchBuild(build: OtherBuild | undefined, until: number | undefined): Promise<ProcessAct> {
     const { kept, other } = this.#builds
     if (!build && !other) return { pid: null }
     // A script names its images only while it runs, so they are pulled here. All others were pulled before the run.
@@ -279,7 +282,7 @@ export class ContainerHandle implements SupervisedHandle {
     this.#rpc = undefined
     rpc?.close()
     const image = whole?.image ?? (whole?.release ? `the ${whole.release} release` : 'its own image')
-    const swap = this.#interrupt('ImageChanged', image, { takes: 'process', isRequested: true })
+    const swap = this.#beginInterruption('ImageChanged', image, { takes: 'process', isRequested: true })
     try {
       const container = this.#session.engine.docker.getContainer(this.#id)
       await Promise.allSettled([container.kill().then(() => container.wait())])
@@ -294,8 +297,13 @@ export class ContainerHandle implements SupervisedHandle {
     }
   }
 
-  #interrupt(reason: string, message: string, terms: Partial<Interruption> = { takes: 'process' }): Interruption {
-    this.#settle()
+  /** Ends the last interruption, and records a new one that has no end yet. */
+  #beginInterruption(
+    reason: string,
+    message: string,
+    terms: Partial<Interruption> = { takes: 'process' },
+  ): Interruption {
+    this.#endInterruption()
     const { from = Date.now() } = terms
     const by = this.#session.engine.isPodman ? 'Podman' : 'Docker'
     const begun: Interruption = {
@@ -312,7 +320,7 @@ export class ContainerHandle implements SupervisedHandle {
   }
 
   /** Ends the last interruption. */
-  #settle(): void {
+  #endInterruption(): void {
     const last = this.#interruptions.at(-1)
     if (last?.to !== null) return
     last.to = Date.now()

@@ -22,6 +22,7 @@ interface SessionTerms extends Pick<EngineAgentOptions, 'claims' | 'nodesAwaitRu
   readonly gateOf?: (node: string) => GateTerms | undefined
 }
 
+/** One testnet's use of the container engine, from `open` until `close`. */
 export class EngineSession {
   /** `engine`, `agent` and `volumes` are set by `open`. */
   engine!: Engine

@@ -82,6 +82,7 @@ export function negotiateApi(served: { ApiVersion: string; MinAPIVersion?: strin
   throw new LocalError('no-engine', message, 'use Docker 20.10, Podman 4.3 or newer')
 }
 
+/** Connects to one address, agrees on a version of the API, and finds out what kind of engine it is. */
 async function connectTo(address: EngineAddress, env: NodeJS.ProcessEnv): Promise<Engine> {
   const options: Dockerode.DockerOptions = optionsOf(address, env)
   const { modem } = new Dockerode(options)
@@ -121,6 +122,7 @@ function howToStart(env: NodeJS.ProcessEnv): string {
   return `${ways.filter(Boolean).join(', or ') || 'install Docker or Podman'}; DOCKER_HOST names an engine elsewhere`
 }
 
+/** Turns a failure to connect into a LocalError with a fix. */
 function explain(error: unknown, { host, source }: EngineAddress, env: NodeJS.ProcessEnv): LocalError {
   if (error instanceof LocalError) return error
   const where = source ? `${host} (from ${source})` : host

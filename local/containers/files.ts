@@ -25,6 +25,7 @@ export interface ContainerFile {
   readonly gid?: number
 }
 
+/** Yields the tar blocks of a file, or of a folder with all its content. Special files are left out. */
 async function* blocksOf(file: ContainerFile): AsyncGenerator<Uint8Array> {
   const { content, from, uid = 0, gid = 0 } = file
   const stats = from === undefined ? undefined : statSync(from)

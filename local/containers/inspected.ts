@@ -9,7 +9,7 @@ export const containerPlace = ({ Id, NetworkSettings }: ContainerInspectInfo) =>
   host: Object.values(NetworkSettings.Networks ?? {})[0]?.IPAddress ?? '',
 })
 
-/** Accepts a signal as `SIGINT`, `int` or `2`. */
+/** Returns the name of a stop signal that is written as `SIGINT`, `int` or `2`. Returns undefined for other signals. */
 export const containerStopSignal = (written: string | undefined) =>
   stopSignals.find(it => [it, it.slice(3), `${constants.signals[it]}`].includes(`${written}`.toUpperCase()))
 

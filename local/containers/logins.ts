@@ -19,7 +19,10 @@ interface LoginFile {
   readonly credsStore: string
 }
 
-/** Docker's keys may be URLs, and those of Podman may name a part of a registry. */
+/**
+ * Returns the registry, or the path in it, to which a key of a login file applies. Docker's keys may be URLs, and those
+ * of Podman may name a part of a registry.
+ */
 const scopeOf = (key: string): string =>
   key.replace(/^https?:\/\/([^/]+).*/, '$1').replace(/^(index|registry-1)\.docker\.io/, HUB)
 const fullName = (image: string): string =>
@@ -27,6 +30,7 @@ const fullName = (image: string): string =>
 export const registryOfImage = (image: string): string =>
   required(fullName(image).split('/')[0], 'the registry of image', image)
 
+/** Gets the login for a server from a credential helper of Docker. Rejects if the helper has none. */
 async function askHelper(helper: string, serveraddress: string, env: NodeJS.ProcessEnv): Promise<object> {
   const run = promisify(execFile)(`docker-credential-${helper}`, ['get'], { env, timeout: MAX_HELPER_MS })
   required(run.child.stdin, 'the input of the credential helper')

@@ -58,6 +58,7 @@ function runtimeFiles({ architecture }: Engine): ContainerFile[] | string {
 
 const readManifest = (folder: string) => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
 
+/** Returns the files of an npm package and of its dependencies, each with its path in the toolkit. */
 function packageFiles(name: string, parent: string): ContainerFile[] {
   const folder = dirname(required(findPackageJSON(name, join(parent, 'package.json')), 'package', name))
   const patterns = ['{.,lib/**}/*.{js,json}', `{prebuilds/linux-${process.arch},build/Release}/*.node`]
@@ -70,7 +71,10 @@ function packageFiles(name: string, parent: string): ContainerFile[] {
   return [...globSync(patterns, { cwd: folder }).flatMap(copy), ...needed]
 }
 
-/** Imports the files as an image that outlasts a rebuild of the bundles, and returns the start of a Dockerfile. */
+/**
+ * Imports this machine's runtime files as the base image `repo`, unless the engine has it, and returns the `FROM` line
+ * of a Dockerfile. The base image has no bundles, so it stays valid when those are rebuilt.
+ */
 async function fromMachine(engine: Engine, runtime: readonly ContainerFile[], repo: string): Promise<string> {
   const files = [...runtime, ...NATIVE_PACKAGES.flatMap(name => packageFiles(name, packageFolder()))]
   const distinct = new Map(files.map(file => [file.path, file]))

@@ -1,4 +1,5 @@
-// The volumes of a testnet. Each has a key, which stays the same through a stop and in a saved copy.
+// The volumes that a testnet has in Docker or Podman. The full name of a volume differs between testnets. So each
+// volume is known by a *key*, the last part of its name, which stays the same through a stop and in a saved copy.
 
 import { createReadStream, createWriteStream } from 'node:fs'
 import { PassThrough } from 'node:stream'

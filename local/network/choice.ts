@@ -1,4 +1,6 @@
-// Decides whether the clients of a testnet get namespaces or relays.
+// Decides how the clients of a testnet on this machine connect. With a network namespace each, they connect *directly*,
+// and the kernel injects faults into real packets. Otherwise they connect through *relays*, which are TCP proxies in
+// their sidecars.
 
 import { hasListedNodes } from '../../api/testnet/attached.ts'
 import { runsClients, type Testnet } from '../../api/testnet/testnet.ts'
@@ -62,11 +64,13 @@ function whySharedAddresses(expanded: ExpandedTestnet): string | undefined {
   return node && `the addresses in {members} of group ${node.group} need direct connections to be the same on all nodes`
 }
 
+/** Returns why this testnet cannot have namespaces on this machine, or undefined if it can. */
 async function obstacleOf(expanded: ExpandedTestnet): Promise<Obstacle | undefined> {
   if (processesIn(expanded).length <= HOSTS_PER_RANGE) return await findObstacle()
   return { reason: `at most ${HOSTS_PER_RANGE} nodes get namespaces`, fix: 'start fewer nodes' }
 }
 
+/** Returns the record with each node's address and UDP ports inside its namespace. */
 function withNamespaces(record: TestnetRecord, expanded: ExpandedTestnet): TestnetRecord {
   const hasSeeds = seedNodesOf(expanded).length > 0
   const processes = processesIn(expanded)

@@ -1,6 +1,7 @@
-// Connects the delay line (runtime/network/delay-line/) to the *hub*, the bridge between the nodes of a testnet. A rule
-// on the hub sends the packets of slow links into the tunnel of the delay line. Pods use a rule for outgoing packets
-// instead, which would require Linux 5.16 here.
+// Connects the *delay line* to the *hub*. The delay line is a process that delays packets where the kernel has no netem
+// (runtime/network/delay-line/). The hub is the bridge between the nodes of a testnet. A rule on the hub sends the
+// packets of slow links into the tunnel of the delay line. Pods use a rule for outgoing packets instead, which would
+// require Linux 5.16 here.
 import { DelayLine, LINE, lineDevice } from '../../runtime/network/delay-line/delay-line.ts'
 import { runIp, toolsIn } from '../../runtime/network/kernel.ts'
 import { HUB_NAMESPACE, portAt } from './plan.ts'

@@ -1,6 +1,7 @@
-// Applies the link rules of a testnet: those of a run, and the permanent ones between regions. This code runs in the
-// network process or in the engine agent. Each node has its own `KernelLinks`, which writes the kernel's rules. If the
-// kernel lacks netem, the delay line takes its place.
+// Applies the *link rules* of a testnet, which say how the traffic between nodes is delayed or dropped: those of a
+// run's faults, and the permanent ones between regions. This code runs in the network process (main.ts) or in the
+// engine agent. Each node has its own `KernelLinks`, which writes the kernel's rules. If the kernel lacks netem, the
+// *delay line* takes its place, which is a process that delays packets.
 
 import type { LinkRow } from '../../api/control/link.ts'
 import type { FaultStatus } from '../../api/observing/observation.ts'
@@ -123,6 +124,7 @@ export class Links implements LinkCalls {
     return row.leases.whyLapsed(liftedAt) ?? (dropped > 0 ? overloadText(dropped) : undefined)
   }
 
+  /** Returns the name under which `KernelLinks` knows this rule of the present run. */
   #nameOf(id: string): string {
     return agentExperiment(`run${this.#run}`, id)
   }
@@ -131,6 +133,7 @@ export class Links implements LinkCalls {
     await (await this.#kernelLinksOf(node)).hold(claimOf(name), { until: row.endsAt, startsAt, rows: [row] })
   }
 
+  /** Installs the permanent links between regions at every node, or renews their lease. */
   async #putRegions(): Promise<void> {
     const { nodes, regionLinks = [] } = this.#testnet
     const peersIn = (region: string, except: string) =>
@@ -153,6 +156,7 @@ export class Links implements LinkCalls {
   }
 }
 
+/** Returns the `NodeNetworks` of nodes that run as processes, in the namespaces that the network process has made. */
 const ownNamespaces = ({ nodes }: LinkedTestnet): NodeNetworks => ({
   startLine: () => startHubLine(nodes.length),
   startKernelLinks(node, options, line) {

@@ -1,5 +1,6 @@
 // The testnet supervisor's side of a testnet's network. It starts the network process (main.ts) in new namespaces, and
 // builds the commands that run nodes in them.
+// A node's *gate* is the firewall rules that keep peers from its client while that starts (plan.ts).
 
 import { type ChildProcess, type SendHandle, spawn } from 'node:child_process'
 import { createSocket, type Socket as UdpSocket } from 'node:dgram'
@@ -114,6 +115,7 @@ export class Namespaces {
     }
   }
 
+  /** Opens the node's ports on this machine, and hands the sockets to the network process, which forwards them. */
   async #forwardPorts(
     { address: { host, client = {}, http, admin, ...own }, inside }: NodeRecord,
     hasSidecar: boolean,
@@ -169,6 +171,10 @@ export class Namespaces {
     return { host, enter: [...nsenter, ...asUser()], enterFirst: [...nsenter, ...closeGate(address.p2p), ...asUser()] }
   }
 
+  /**
+   * Returns the `nsenter` command that runs the words after it in the testnet's namespaces, in the folder `cwd`. `net`
+   * is the file of the network namespace, relative to the network process's folder in /proc.
+   */
   #enter(net: string, cwd: string): string[] {
     const holder = `/proc/${this.#child.pid}`
     const user = needsUserNamespace() ? [`--user=${holder}/ns/user`, '--preserve-credentials'] : []

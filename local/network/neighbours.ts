@@ -1,5 +1,7 @@
 // The links between the testnets of one Compose project. Their containers dial each other directly, so the link rules
 // go into the kernel and not into relays.
+// Two testnets are *neighbours* if one uses nodes or services of the other. A *store* installs and ends the link rules
+// of one container.
 
 import { dirname } from 'node:path'
 import type { Lacks } from '../../api/abilities.ts'

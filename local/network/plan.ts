@@ -1,9 +1,10 @@
-// The addresses of a testnet's network, and the commands that build it. Pure. Paths are relative to the
-// testnet's folder.
+// The addresses of a testnet's network, and the commands that build it. Each node has a network namespace, which a veth
+// pair connects to the *hub*, a bridge in a namespace of its own. The network process (main.ts) is connected to the hub
+// too, as the *gateway*. Pure. Paths are relative to the testnet's folder.
 
 /**
- * Every testnet has the same private subnet. geth's discovery would ignore addresses of the range for
- * tests, 198.18.0.0/15.
+ * Returns the IP address of the node at this index. Every testnet has the same private subnet. It is not the range for
+ * tests, 198.18.0.0/15, because geth's discovery would ignore those addresses.
  */
 export const hostAt = (index: number): string => `10.99.0.${index + 1}`
 /** The address of the network process, from which forwarded connections come. */
@@ -18,6 +19,7 @@ export const sharedHostOf = (host: string): string => host.replace(/^10\./, '127
 export const HUB_NAMESPACE = './hub.netns'
 export const namespaceOf = (node: string): string => `./nodes/${node}/netns`
 
+/** Returns the name of the hub's device that leads to the node at this index. */
 export const portAt = (index: number): string => `port${index + 1}`
 /** Returns a node's MAC address, which is a locally administered one. */
 const macAt = (index: number): string => `02:00:00:00:00:${(index + 1).toString(16).padStart(2, '0')}`
@@ -34,6 +36,7 @@ export const gatewayCommands = (nodes: readonly string[]): string[] => [
   ),
 ]
 
+/** Returns the commands for `ip` in the namespace of the hub. */
 export const hubCommands = (nodes: readonly string[]): string[] => [
   'link add bridge0 up type bridge mcast_snooping 0',
   ...['uplink', ...nodes.map((_, index) => portAt(index))].map(port => `link set dev ${port} master bridge0 up`),

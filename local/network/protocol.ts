@@ -1,4 +1,6 @@
 // The calls that the testnet supervisor makes to the network process, over the IPC channel of `child_process`.
+// The network process (main.ts) owns the namespaces of a testnet's nodes. It also applies *link rules*, which delay or
+// drop the traffic between nodes. Where the kernel has no netem, the *delay line* delays packets in userspace.
 
 import type { LinkRow } from '../../api/control/link.ts'
 import type { FaultStatus } from '../../api/observing/observation.ts'

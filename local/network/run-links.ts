@@ -1,5 +1,6 @@
 // The runner's side of link rules that the kernel applies. It sends them to the testnet supervisor, which passes them
 // to the network process or to the engine agent.
+// A *link rule* delays or drops the traffic between nodes. A *store* installs and ends the rules of one node.
 
 import { can } from '../../api/abilities.ts'
 import type { LinkRow } from '../../api/control/link.ts'

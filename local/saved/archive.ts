@@ -102,6 +102,7 @@ export async function unpackArchive({ path, manifest, other }: SavedFile, stagin
   }
 }
 
+/** Streams the decompressed file into the tar parser. */
 const feed = (path: string, parser: Parser, signal?: AbortSignal): Promise<void> =>
   pipeline(createReadStream(path), createGunzip(), parser as unknown as NodeJS.WritableStream, {
     ...(signal && { signal }),

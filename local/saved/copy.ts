@@ -1,5 +1,5 @@
-// What `trellis save` and a failed run share: they hold the nodes still, copy their data, and pack the copies into
-// a file.
+// The steps that `trellis save` (save.ts) and the saving of a failed run (failure.ts) share. Both keep the nodes
+// stopped or paused, which is called a *hold*, copy their data into a staging folder, and pack the copies into a file.
 
 import { join } from 'node:path'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'

@@ -59,6 +59,7 @@ async function freeBytes(folder: string): Promise<number> {
   return bavail * bsize
 }
 
+/** Pauses the nodes, keeps crashed ones down, runs `work`, and then lets all nodes continue. */
 async function whileFrozen(parts: readonly SavedPart[], work: () => Promise<void>): Promise<void> {
   const nodes = parts.flatMap(({ folder, data }) => data.writers.map(({ name }) => ({ folder, name, isDown: false })))
   const actOnAll = (ifUp: NodeAction, ifDown: NodeAction) =>

@@ -105,6 +105,7 @@ function stopOrder({ testnet }: TestnetRecord, writers: readonly NodeRecord[]): 
   return [names.filter(name => !isNeeded(name)), names.filter(isNeeded)].filter(batch => batch.length > 0)
 }
 
+/** Throws a LocalError unless the testnet can be saved, and `path` is a new file that can be written. */
 async function checkSave({ name, record, standing }: LocalTestnet, path: string): Promise<void> {
   if (!record || standing !== 'running')
     throw new LocalError('not-running', `testnet ${name} does not run`, upAdvice({ file: 'FILE', ...record, name }))
@@ -171,6 +172,10 @@ async function awaitCommonHead(record: TestnetRecord, signal: AbortSignal): Prom
   }
 }
 
+/**
+ * Returns a block that no reorg should replace: the newest that all nodes have finalized, or else the one
+ * `SETTLED_DEPTH` below the head.
+ */
 function settledBlock(statuses: readonly NodeStatus[]): BlockRef {
   const final = statuses.map(({ finalized }) => finalized).reduce((a, b) => (b.height < a.height ? b : a))
   const { recent, head } = required(statuses[0], 'the first status')
@@ -179,6 +184,7 @@ function settledBlock(statuses: readonly NodeStatus[]): BlockRef {
   return { height, hash }
 }
 
+/** Shuts the nodes down, keeps them down while `work` runs, and then starts them again. */
 async function whileHalted(folder: string, nodes: readonly string[], work: () => Promise<void>): Promise<void> {
   const halt = (forMs = HOLD_LASTS_MS) =>
     Promise.all(nodes.map(node => controlNode(folder, node, 'halt', { until: Date.now() + forMs, byHand: true })))

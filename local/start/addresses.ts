@@ -96,6 +96,7 @@ export async function planAddresses(
   )
 }
 
+/** Tries to bind every port of these addresses. Returns a text about the first that fails, or undefined. */
 async function firstBusy(addresses: Iterable<NodeAddress>): Promise<string | undefined> {
   const wanted = [...addresses].flatMap(({ host, client = {}, ...own }) =>
     [...portNames.map(name => own[name] as number), ...Object.values(client)].map(port => ({ host, port })),
@@ -109,6 +110,7 @@ async function firstBusy(addresses: Iterable<NodeAddress>): Promise<string | und
   return undefined
 }
 
+/** Gives each name free ports of 127.0.0.1, which the system chooses. */
 async function freePorts(names: readonly string[], portsOf: PortsOf): Promise<Map<string, NodeAddress>> {
   const servers: Server[] = []
   try {

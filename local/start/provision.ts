@@ -277,6 +277,7 @@ function findResumable(root: string, testnet: Testnet, engine: string | undefine
   return found
 }
 
+/** Returns the record of a testnet that is about to start. `kept` is the record of the stopped one that it resumes. */
 function recordOf(
   testnet: Testnet,
   expanded: ExpandedTestnet,
@@ -324,6 +325,9 @@ function recordOf(
   }
 }
 
+/**
+ * Writes the configuration file of each node and service, creates their data folders, and returns the configurations.
+ */
 function writeConfigs(
   folder: string,
   expanded: ExpandedTestnet,

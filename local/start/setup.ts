@@ -1,4 +1,5 @@
-// Runs the setup of a testnet's clients before any node starts, so that its errors need no wait.
+// Runs the *setup* of a testnet's clients, which makes files once for all nodes, such as the genesis. It runs before
+// any node starts, so that `trellis up` reports its errors immediately.
 
 import type { NodeConfig } from '../../api/configs/node-config.ts'
 import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'

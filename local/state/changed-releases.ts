@@ -1,4 +1,5 @@
-// What earlier runs have done to the releases of a testnet that still runs (ADR 21).
+// A run may upgrade nodes to the `next` release of their client, and they keep it afterwards. This file tells a later
+// run on the same testnet which release each node has, and which faults that rules out (ADR 21).
 
 import type { Lacks } from '../../api/abilities.ts'
 import type { ReleaseName } from '../../api/testnet/releases.ts'

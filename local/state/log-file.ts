@@ -70,7 +70,7 @@ export function tailLog(path: string, lines: number, from = 0): string[] {
   return asWritten(all).slice(-lines)
 }
 
-/** Returns 0 when the file cannot be read. */
+/** Returns the size of the file in bytes, or 0 if it cannot be read. */
 export function sizeOf(path: string): number {
   try {
     return statSync(path).size
@@ -79,7 +79,7 @@ export function sizeOf(path: string): number {
   }
 }
 
-/** Returns nothing when the file cannot be read. */
+/** Returns up to `length` bytes from this offset. The buffer is empty if the file cannot be read. */
 export function readAt(path: string, offset: number, length: number): Buffer {
   try {
     const fd = openSync(path, 'r')

@@ -1,4 +1,5 @@
 // Lets other processes follow the runs on a testnet. Its folder lists only where their journals and verdicts are.
+// A run appends all that happens to its *journal*. Its *claim* is the lock that keeps other runs off the testnet.
 import { appendFileSync, existsSync } from 'node:fs'
 import { StringDecoder } from 'node:string_decoder'
 import { z } from 'zod'
@@ -76,7 +77,7 @@ export class FollowedRun {
     this.listed = listed
   }
 
-  /** Reads what is new in the journal, and returns its fold; undefined while it has no entry. */
+  /** Reads what is new in the journal, and returns the run's progress. Returns undefined while the journal is empty. */
   follow(): ProgressFold | undefined {
     try {
       for (const size = sizeOf(this.listed.journal); this.#position < size; ) {

@@ -106,6 +106,7 @@ export async function endOrphans(testnet: LocalTestnet, progress: (text: string)
   return orphans.length
 }
 
+/** Waits until the processes have ended. Returns false if one still lives after the timeout. */
 async function areGone(refs: readonly ProcessRef[], timeoutMs: number): Promise<boolean> {
   const deadline = Date.now() + timeoutMs
   while (refs.some(ref => isAlive(ref))) {

@@ -138,6 +138,7 @@ export class LocalNode {
     if (this.#status === status && this.#record.state === state && found?.state !== state) this.#setReadiness(found)
   }
 
+  /** Puts a report of the node supervisor into the record, and begins to poll the readiness of a started process. */
   #setStatus(status: ProcessStatus, logStart: number): void {
     this.#status = status
     this.#logStart = logStart
@@ -156,6 +157,7 @@ export class LocalNode {
     if (state === 'running') void this.#watchReady(status)
   }
 
+  /** Polls a starting node until it is ready or unable, or until a newer status replaces this one. */
   async #watchReady(status: ProcessStatus): Promise<void> {
     const isStarting = (): boolean => this.#status === status && this.#record.state === 'starting'
     const began = performance.now()

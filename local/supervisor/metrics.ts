@@ -36,6 +36,7 @@ export async function serveMetrics(
   const runs = new ListedRuns(folder)
   // A run that ended under an earlier testnet supervisor is not counted again.
   let counted = new Set(runs.read().ended)
+  /** Counts the runs that have ended since the last scrape, and returns the state of the running one, if any. */
   const poll = () => {
     const { claim, running, ended } = runs.read()
     // A run on several testnets counts only for the first, whose figures it has.

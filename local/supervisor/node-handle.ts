@@ -54,6 +54,7 @@ export function childHandle(node: NodeRecord, reports: NodeReports, site: ChildS
   const log = nodeLogFile(folder, name)
   let logStart = 0
 
+  /** Starts the node's process, with its own build or with `build`. Its output is appended to its log file. */
   function begin(build: OtherBuild | undefined): NodeLife {
     const tracer = nativeTracer()
     const nice = niceOf(record)

@@ -1,4 +1,5 @@
-// Collects the values of the metrics in api/metrics/testnet.ts for a testnet of this machine. Pure.
+// Collects the values of the metrics in api/metrics/testnet.ts for a testnet of this machine, which metrics.ts serves.
+// They are the *outside view*: they describe the whole testnet and its experiments, unlike a node's own metrics. Pure.
 
 import type { Verdict } from '../../api/results/verdict.ts'
 import { followsChain } from '../../api/testnet/roles.ts'
@@ -36,7 +37,7 @@ export function seenTestnet(
   }
 }
 
-/** Returns the figures of the running experiment. It has no `fold` until its journal begins. */
+/** Returns the figures of the running experiment. `fold` is its progress, and is undefined until its journal begins. */
 export function seenExperiment(testnet: string, experiment: string, fold: ProgressFold | undefined): SeenExperiment {
   const { phase, faults = [], traffic } = fold?.read() ?? {}
   return {

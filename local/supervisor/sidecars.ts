@@ -108,6 +108,7 @@ export class Sidecars {
     clearTimeout(timer)
   }
 
+  /** Starts the process, inside the testnet's namespaces if it has any, and returns the connection to it. */
   #spawn(command: readonly string[]): RpcConnection<SharedCalls> {
     // This last argument lets `trellis down` find the process after the testnet supervisor has died.
     const mark = nodeFolder(this.#folder, '*')

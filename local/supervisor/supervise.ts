@@ -143,7 +143,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   return by
 }
 
-/** The code for engines is loaded only for containers. */
+/** Returns the site at which the record's nodes run. The code for container engines is loaded only if it is needed. */
 async function chooseSite(options: SiteOptions): Promise<NodeSite> {
   if (!options.record.engine) return processSite(options)
   if ((options.record.testnet as Testnet).spec.compose)

@@ -165,6 +165,7 @@ export class TestnetSupervisor {
     return this.#stopping
   }
 
+  /** Reacts to any change of the record: starts queued nodes, tells the listeners, and schedules a write. */
   #changed(): void {
     if (!this.#wasReady && this.record.nodes.some(node => node.state === 'ready' && followsChain(node))) {
       this.#wasReady = true
@@ -192,6 +193,7 @@ export class TestnetSupervisor {
     }
   }
 
+  /** Resolves at the next change of the record, at the timeout, or when the signal aborts. */
   #nextChange(timeoutMs: number, signal: AbortSignal): Promise<void> {
     return new Promise(resolve => {
       const wake = (): void => {

@@ -1,5 +1,7 @@
 // Pauses, kills and stops containers for the time of a lease. Engines apply no restart policy to a container that was
 // killed or stopped through their API, so its settings need no change.
+// This runs in the engine agent, Trellis' helper container in Docker or Podman. A *hold* keeps one container paused or
+// down, and ends by itself unless its lease is renewed.
 
 import type Dockerode from 'dockerode'
 import { noProcess } from '../../../api/control/node-action.ts'

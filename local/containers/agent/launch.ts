@@ -1,4 +1,6 @@
-// Starts the container of the engine agent, and connects to it.
+// Starts the container of the *engine agent*, and connects to it. That is Trellis' helper in Docker or Podman, which
+// tunnels connections to the nodes and injects faults. The *owner* is a label on all that the engine has of one
+// testnet.
 
 import { spawn } from 'node:child_process'
 import { connect } from 'node:http2'
@@ -45,6 +47,10 @@ export interface AgentLaunch extends Partial<Pick<EngineAgentSettings, 'keepVolu
 
 export type LaunchedAgent = Awaited<ReturnType<typeof runAgent>>
 
+/**
+ * Creates and starts the container, and opens an HTTP/2 session over its standard input and output. `socket` is the
+ * path of the engine's socket to mount. If the start fails, it removes the container and throws.
+ */
 async function runAgent(
   { docker }: Engine,
   image: string,

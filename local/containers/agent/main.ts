@@ -1,7 +1,6 @@
-// The entry point of the engine agent.
-// With `--remove NAME` it runs on the user's machine instead, and removes the container of an engine agent. That is
-// needed if the testnet supervisor is killed between creating and starting the container, which then cannot remove
-// itself.
+// The entry point of the engine agent, Trellis' helper container in Docker or Podman. serve.ts has its main loop. With
+// `--remove NAME` it runs on the user's machine instead, and removes the container of an engine agent. That is needed
+// if the testnet supervisor is killed between creating and starting the container, which then cannot remove itself.
 
 import { pause } from '../../../foundation/async/pause.ts'
 import { required } from '../../../foundation/required.ts'

@@ -1,4 +1,6 @@
-// Gives the engine agent access to the network namespace of a container.
+// Gives the engine agent, Trellis' helper container, access to the network namespace of another container. For that,
+// the testnet supervisor starts a process in that namespace, with a *token* in its environment. The engine agent finds
+// the process and opens its namespace. It then starts the *dialer* there, a child that opens connections (dialer.ts).
 import { spawn } from 'node:child_process'
 import { closeSync, fstatSync, openSync, readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'

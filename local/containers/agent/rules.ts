@@ -1,6 +1,7 @@
 // Keeps the link rules of one container in the engine agent. A container gets a new network namespace, and possibly new
 // addresses, at each start. So the rules are stored here with the names of their peers, and are written into each new
 // namespace through `KernelLinks`.
+// A link rule says what happens to the traffic between nodes, such as a delay. A *row* is one node's share of a rule.
 
 import { rmSync } from 'node:fs'
 import { isIPv4 } from 'node:net'
@@ -68,7 +69,7 @@ export class ContainerRules implements LinkRuleHolder {
       await this.#withdraw()
       this.network?.close()
       this.network = network
-      for (const kept of this.#inForce()) kept.failure ??= this.#refusal()
+      for (const kept of this.#inForce()) kept.failure ??= this.#whyNoRules()
     })
     if (!network) return
     // At the first entry, the peers cannot have an outdated MAC address for this container.
@@ -97,7 +98,7 @@ export class ContainerRules implements LinkRuleHolder {
   prepare(getsRows: boolean): Promise<void> {
     return this.#inOrder(async () => {
       const { network } = this
-      const refusal = this.#refusal()
+      const refusal = this.#whyNoRules()
       if (refusal && getsRows) throw new Error(refusal)
       if (refusal || !network) return
       network.addresses = await readDeviceAddresses(network.file)
@@ -112,21 +113,23 @@ export class ContainerRules implements LinkRuleHolder {
     })
   }
 
+  /** Installs or renews the request's link rule. @throws Error if this container or a peer cannot have rules. */
   hold(claim: RunClaim, { rows, startsAt }: LeaseRequest): Promise<void> {
     return this.#inOrder(async () => {
       const row = required(rows[0], 'the link rule of the request')
       for (const name of [this.#node, ...linksOf(row).map(({ peer }) => peer)]) {
-        const refusal = this.#all.has(name) ? this.#rulesOf(name).#refusal() : `${name} has no container`
+        const refusal = this.#all.has(name) ? this.#rulesOf(name).#whyNoRules() : `${name} has no container`
         if (refusal) throw new Error(refusal)
       }
       const kept = this.#rows.getOrInsert(claim.experiment, { claim, row, startsAt, putAt: Date.now(), parts: [] })
       kept.row = row
       this.#withdrawWhenIdle()
       await this.#apply(kept)
-      kept.failure ??= this.#bypass(row)
+      kept.failure ??= this.#findBypass(row)
     })
   }
 
+  /** Ends the link rule of the claim, and reports its packet counts from all starts of the container. */
   end({ experiment }: RunClaim): Promise<Report> {
     return this.#inOrder(async () => {
       const kept = this.#rows.get(experiment)
@@ -134,7 +137,7 @@ export class ContainerRules implements LinkRuleHolder {
       await this.#collect(kept)
       this.#rows.delete(experiment)
       this.#withdrawWhenIdle()
-      const { row, parts, failure = this.#bypass(row) } = kept
+      const { row, parts, failure = this.#findBypass(row) } = kept
       return {
         now: Date.now(),
         rows: [{ id: row.id, endsAt: row.endsAt, ended: true, parts, ...(failure && { failure }) }],
@@ -150,7 +153,8 @@ export class ContainerRules implements LinkRuleHolder {
     return [...this.#rows.values()].filter(({ row }) => row.endsAt > Date.now())
   }
 
-  #refusal(): string | undefined {
+  /** Returns why no rule may be written into the container's network, or undefined if rules are allowed. */
+  #whyNoRules(): string | undefined {
     const twin = this.#all
       .values()
       .find(each => each !== this && each.network && each.network.inode === this.network?.inode)
@@ -168,12 +172,13 @@ export class ContainerRules implements LinkRuleHolder {
   }
 
   /**
-   * A container may start with another MAC address. Its peers would send to the old one until their ARP entries expire.
+   * Flushes this container's ARP entries for these addresses. A peer may start with another MAC address, and packets
+   * would go to the old one until the entries expire.
    */
   #forgetNeighbours(hosts: readonly string[]): Promise<void> {
     const commands = hosts.map(host => `neighbour flush to ${host}`)
     return this.#inOrder(async () => {
-      if (this.network && !this.#refusal()) await this.#unlessEnded(runIp(this.network.file, commands))
+      if (this.network && !this.#whyNoRules()) await this.#unlessEnded(runIp(this.network.file, commands))
     })
   }
 
@@ -187,7 +192,7 @@ export class ContainerRules implements LinkRuleHolder {
   }
 
   /** Returns a message if traffic with a peer bypasses the link rule, and otherwise undefined. */
-  #bypass(row: LinkRow): string | undefined {
+  #findBypass(row: LinkRow): string | undefined {
     const direct = new Set(['127.0.0.1', '[::1]', ...this.#all.values().flatMap(each => each.#hosts)])
     for (const peer of new Set(linksOf(row).map(({ peer }) => this.#rulesOf(peer))))
       for (const [from, to] of [
@@ -216,8 +221,9 @@ export class ContainerRules implements LinkRuleHolder {
     })
   }
 
+  /** Writes the rule into the kernel, with the present addresses of its peers. */
   async #apply({ claim, row, startsAt }: KeptRule): Promise<void> {
-    if (!this.network || this.#refusal()) return
+    if (!this.network || this.#whyNoRules()) return
     // The container's own addresses are left out, because a rule for them would hit the tunnels. A peer on a separate
     // network can have the same address.
     const hostsOf = (name: string) => this.#rulesOf(name).#hosts.filter(host => !this.#hosts.includes(host))
@@ -242,6 +248,10 @@ export class ContainerRules implements LinkRuleHolder {
     )
   }
 
+  /**
+   * Starts `KernelLinks` in the container's network. If the kernel has no netem, each device also gets a route through
+   * the *delay line*, a process that delays packets.
+   */
   async #startKernel({ file, addresses, token }: EnteredNetwork) {
     const { options, line } = required(this.setup, 'the link setup of node', this.#node)
     const devices = Map.groupBy(
@@ -288,6 +298,7 @@ export class ContainerRules implements LinkRuleHolder {
     this.#kernel = undefined
   }
 
+  /** Schedules the removal of the delay line's devices for `DRAIN_MS` after the last link rule ends. */
   #withdrawWhenIdle(): void {
     clearTimeout(this.#idleTimer)
     const leftMs = Math.max(0, ...this.#inForce().map(({ row }) => row.endsAt - Date.now()))

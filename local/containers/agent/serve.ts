@@ -1,5 +1,6 @@
-// The main loop of the engine agent. It serves the calls and tunnels of the testnet supervisor (protocol.ts). When that
-// is gone, it undoes all faults and removes everything that has the owner's label.
+// The main loop of the engine agent, Trellis' helper container in Docker or Podman. It serves the calls and tunnels of
+// the testnet supervisor (protocol.ts). When the supervisor is gone, the agent undoes all faults, and removes
+// everything that has the testnet's `owner` label. A *hold* keeps a container paused or down for a fault.
 
 import { EventEmitter, once } from 'node:events'
 import { performServerHandshake } from 'node:http2'
@@ -58,6 +59,7 @@ const rulesOf = (node: string) => nodes.getOrInsertComputed(node, () => new Cont
 let started: Promise<Links> | undefined
 let missedHeartbeats = 0
 
+/** Returns the `Links` that apply the testnet's link rules. The first call starts them. */
 function links(testnet: LinkedTestnet = { nodes: [] }): Promise<Links> {
   let line: MachineLine | undefined
   for (const node of testnet.nodes) rulesOf(node.name)
@@ -77,6 +79,7 @@ function links(testnet: LinkedTestnet = { nodes: [] }): Promise<Links> {
 const accepted = new Map<number, Socket[]>()
 const arrivals = new EventEmitter()
 
+/** Queues a connection that a node has opened to a relay port, which leads to another testnet. */
 function accept(port: number, socket: Socket): void {
   const waiting = accepted.getOrInsert(port, [])
   socket.on('error', () => {})

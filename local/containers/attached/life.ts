@@ -16,6 +16,10 @@ const HARMLESS_SIGNALS = ['1', '10', '12', '28']
 /** Podman reports no signal before the end by `podman stop`, so these codes prove no crash there. */
 const CODES_OF_A_STOP = ['0', '130', '137', '143']
 
+/**
+ * What is known of one attached container. An *interruption* is a time in which somebody other than the experiment kept
+ * the node from running. It is open while its `to` is null or in the future.
+ */
 export interface ContainerLife {
   readonly node: string
   readonly engine: 'Docker' | 'Podman'
@@ -47,18 +51,19 @@ export function afterEngineEvent(
   const { node, engine, phase, expects, interruptions } = life
   const isOpen = ({ to }: Interruption): boolean => (to ?? Infinity) > at
   const isSignalled = interruptions.some(it => isOpen(it) && it.takes)
-  const adding = (added: Interruption): ContainerLife => ({
+  const withInterruption = (added: Interruption): ContainerLife => ({
     ...life,
     interruptions: [...interruptions, added].slice(-MAX_RECORDED_EXITS),
   })
-  const ending = (to: number | null, isMeant = isOpen) => interruptions.map(it => (isMeant(it) ? { ...it, to } : it))
+  const endInterruptions = (to: number | null, isMeant = isOpen) =>
+    interruptions.map(it => (isMeant(it) ? { ...it, to } : it))
   const byEngine = (reason: string, to: number | null) =>
-    adding({ node, from: at, to, by: engine, takes: 'process', reasons: [{ at, reason }] })
+    withInterruption({ node, from: at, to, by: engine, takes: 'process', reasons: [{ at, reason }] })
   // Podman reports a restart before its signal, and Docker after the new start.
   switch (action === 'restart' && engine === 'Podman' ? 'kill' : action) {
     case 'kill':
       if (phase === 'down' || expects === 'die' || isSignalled || HARMLESS_SIGNALS.includes(signal)) return life
-      return adding({ ...changeAt(at, node, 'stopped'), to: at + SIGNAL_EXPLAINS_MS })
+      return withInterruption({ ...changeAt(at, node, 'stopped'), to: at + SIGNAL_EXPLAINS_MS })
     case 'oom': {
       const exit = memoryExit(at, { ownLimit: life.memoryLimit })
       if (exit.isOfMachine) return byEngine(`it ${exit.reason}`, at + SIGNAL_EXPLAINS_MS)
@@ -69,28 +74,28 @@ export function afterEngineEvent(
       if (phase === 'down') return life
       const down = { phase: 'down', expects: undefined, endedBy: 'user' } as const
       if (expects === 'die') return { ...life, ...down, endedBy: 'experiment' }
-      if (isSignalled) return { ...life, ...down, interruptions: ending(null) }
+      if (isSignalled) return { ...life, ...down, interruptions: endInterruptions(null) }
       if (engine === 'Docker' || followsMemoryCrash(life, at) || !CODES_OF_A_STOP.includes(exitCode))
         return { ...life, ...down, endedBy: undefined }
       return { ...byEngine(`it ended with exit code ${exitCode}, as after \`podman stop\``, null), ...down }
     }
     case 'start':
-      return { ...life, phase: 'running', memoryCrash: undefined, interruptions: ending(at) }
+      return { ...life, phase: 'running', memoryCrash: undefined, interruptions: endInterruptions(at) }
     case 'pause':
       return {
-        ...(expects === 'pause' ? life : adding(changeAt(at, node, 'paused'))),
+        ...(expects === 'pause' ? life : withInterruption(changeAt(at, node, 'paused'))),
         phase: 'paused',
         expects: undefined,
       }
     case 'unpause':
       return phase === 'paused'
-        ? { ...life, phase: 'running', interruptions: ending(at, it => isOpen(it) && !it.takes) }
+        ? { ...life, phase: 'running', interruptions: endInterruptions(at, it => isOpen(it) && !it.takes) }
         : life
     case 'destroy':
     case 'remove':
       // The removal is dated a moment later, so that it cannot excuse the crash after which the engine removes a
       // container with --rm.
-      return { ...adding(changeAt(at + 1, node, 'removed')), phase: 'removed' }
+      return { ...withInterruption(changeAt(at + 1, node, 'removed')), phase: 'removed' }
     default:
       return life
   }

@@ -99,7 +99,7 @@ export class AttachedContainer extends AttachedNode {
   }
 
   override async act(action: NodeAction, { until = 0 }: ActionOptions = {}): Promise<ProcessAct> {
-    if (action === 'kill' || action === 'pause') return await this.#begin(action, until)
+    if (action === 'kill' || action === 'pause') return await this.#beginHold(action, until)
     if (action === 'restart') return await this.#restart()
     if (action === 'restore') return { pid: null }
     if (action !== 'resume' && action !== 'revive') throw new Error(`an attached container has no action ${action}`)
@@ -130,7 +130,11 @@ export class AttachedContainer extends AttachedNode {
     return phase === 'paused' ? ['paused'] : undefined
   }
 
-  async #begin(how: HoldKind, until: number, isDeaf = false): Promise<ProcessAct> {
+  /**
+   * Has the engine agent pause, kill or stop the container until the time `until`, and waits for the engine's event. If
+   * the container is already held in that way, this only renews the lease.
+   */
+  async #beginHold(how: HoldKind, until: number, isDeaf = false): Promise<ProcessAct> {
     const { phase } = this.#life
     const hold = () => this.#session.agent.hold(this.#id, how, until, this.record.stopTimeoutMs)
     if (phase !== 'running' && (phase !== 'paused' || how === 'pause')) {
@@ -148,6 +152,7 @@ export class AttachedContainer extends AttachedNode {
     return { pid: UNKNOWN_PID }
   }
 
+  /** Ends the hold, and waits until the engine reports that the container runs again. */
   async #release(): Promise<void> {
     const { phase } = this.#life
     const startedAt = this.#startedAt
@@ -158,6 +163,10 @@ export class AttachedContainer extends AttachedNode {
     if (phase === 'paused') await this.#awaitEvent('end of the pause', () => this.#life.phase !== phase)
   }
 
+  /**
+   * Stops the container and starts it again. @throws Error if it had to be killed, and the stop signal may not have
+   * reached the client.
+   */
   async #restart(): Promise<ProcessAct> {
     // The first process of a container ignores a signal until it has a handler, and a shell passes none on.
     const top = await this.#session.engine.docker
@@ -169,7 +178,7 @@ export class AttachedContainer extends AttachedNode {
     const isShellBehindInit = INIT.test(first) && SHELL.test(second)
     const isDeaf = !this.attached?.observer.watch.startedWith || SHELL.test(first) || isShellBehindInit
     const stopTimeoutMs = required(this.record.stopTimeoutMs, 'the stop timeout of node', this.record.name)
-    const { pid } = await this.#begin('halt', Date.now() + stopTimeoutMs + EVENT_WITHIN_MS, isDeaf)
+    const { pid } = await this.#beginHold('halt', Date.now() + stopTimeoutMs + EVENT_WITHIN_MS, isDeaf)
     if (pid === null) return { pid }
     await this.#exitNoted
     const { signal } = this.record.exits?.at(-1) ?? {}
@@ -186,6 +195,7 @@ export class AttachedContainer extends AttachedNode {
       if (Date.now() > deadline) throw new Error(`${this.#life.engine} has reported no ${what} of the container`)
   }
 
+  /** Updates the node's record and its observer after an event of the engine about this container. */
   #onEvent(action: string, details: EngineEventDetails): void {
     const before = this.#life
     const at = Date.now()
@@ -212,6 +222,7 @@ export class AttachedContainer extends AttachedNode {
     this.#copyLog({ since: this.#endedAt })
   }
 
+  /** Records the container's exit, with the signals that a fault has sent and the last lines of its output. */
   async #noteExit(code: number, at: number): Promise<void> {
     const { endedBy: askedBy } = this.#life
     if (!askedBy && followsMemoryCrash(this.#life, at)) return
@@ -236,6 +247,7 @@ export class AttachedContainer extends AttachedNode {
     this.update({ exits: [...(this.record.exits ?? []), exit].slice(-MAX_RECORDED_EXITS) })
   }
 
+  /** Starts to copy the container's output into the node's log, and to search it for alarms such as panics. */
   #copyLog(range: { tail: number } | { since: number | undefined }): void {
     const { engine, signal } = this.#session
     const { stream, close } = required(this.#alarms, 'the alarm watch of node', this.record.name).watch(undefined)

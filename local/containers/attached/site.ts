@@ -1,4 +1,5 @@
 // The site of a testnet that attaches to containers that somebody else has started.
+// A *site* (`NodeSite`) is what the testnet supervisor needs to reach and control the nodes in one kind of place.
 
 import type { Testnet } from '../../../api/testnet/testnet.ts'
 import { required } from '../../../foundation/required.ts'

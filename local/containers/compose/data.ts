@@ -35,6 +35,7 @@ export function composeMachine(env: NodeJS.ProcessEnv): ComposeMachine {
   return { sourceAt: bindSourceAt, sockets: [chosen, defaultSockets(env), env.TRELLIS_ENGINE_SOCKET || []].flat() }
 }
 
+/** Writes files into the state volume, through the helper container with the id `writer`. */
 export const putState = (engine: Engine, writer: string, files: readonly ContainerFile[]) =>
   putFiles(engine, writer, `${VOLUMES_FOLDER}/${STATE_VOLUME}`, files)
 

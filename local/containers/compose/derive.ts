@@ -1,5 +1,6 @@
 // Derives the private copy that Trellis starts from the user's Compose project. The copy has its own names, networks
 // and data. Pure. See ADR 27.
+// A *member* is one container of the project. A *setup service* is one that others wait for until it has completed.
 
 import { posix } from 'node:path'
 import { TOOLS_FOLDER } from '../../../api/cluster/pod-layout.ts'
@@ -61,6 +62,7 @@ export function deriveProject(
   const members = [...plan.mounts.keys()]
   const outsideOf = (needs: boolean, value: object) => needs && !connectOutside && { [OUTSIDE]: value }
 
+  /** Returns the mount in the copy, which leads to one of our volumes if the plan gives it a `place` there. */
   function mountOf({ place, ...mount }: PlannedMount): ComposeMount {
     if (place === undefined) return mount
     const { target, read_only } = mount
@@ -72,6 +74,7 @@ export function deriveProject(
     return { type: 'bind', source, target, read_only, bind: { create_host_path: true } }
   }
 
+  /** Returns the member's service in the copy. */
   function serviceOf(member: ComposeMember): ComposeService {
     const { written, hostNames, image } = member
     const { networks, depends_on = {}, deploy, links } = written

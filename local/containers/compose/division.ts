@@ -1,5 +1,7 @@
 // Divides the containers of one Compose project among the Testnets that name it. The testnet to which a container
 // belongs is its *owner*. Pure. See ADR 26.
+// A *member* is one container of the project. A Testnet names its nodes, and may name other services. Each remaining
+// service goes to the owner of a member whose network it shares, or that it needs, or that needs it.
 
 import { didYouMean } from '../../../api/parsing/explain.ts'
 import { bridgesOf, foreignNamesIn, joinTestnets } from '../../../api/testnet/several-testnets.ts'
@@ -58,10 +60,10 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
     return running.filter(member => reached.has(member))
   }
 
-  const unowned = () => services.filter(service => !owners.has(service))
+  const unownedServices = () => services.filter(service => !owners.has(service))
   for (let before = -1; before < owners.size; ) {
     before = owners.size
-    for (const service of unowned()) {
+    for (const service of unownedServices()) {
       const owner =
         ownersOf(beside(service))[0] ??
         // One setup service may prepare all chains. So paths through setup services count only if no other path leads
@@ -74,7 +76,7 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
     }
   }
   // An unclear owner is not guessed. After a wrong guess, a fault on one chain's database would fail the other chain.
-  const unclear = [...new Set(unowned().map(({ service }) => service))]
+  const unclear = [...new Set(unownedServices().map(({ service }) => service))]
   if (unclear[0]) refuse(`the Compose file shows no chain for ${listed(unclear)}`, `list each ${LIST_IT}`)
   for (const { service, key, namespace } of running.filter(member => ownersOf(beside(member))[1]))
     if (namespace !== key)

@@ -35,6 +35,7 @@ export function isolationProblems(model: ComposeModel, machine: ComposeMachine):
   })
 }
 
+/** Yields the fields of a service that reach outside the project, or that Trellis cannot honour. */
 function* fieldProblems({ service, written }: ComposeMember): Generator<Finding> {
   const { volumes_from = [], provider, ipc, stop_signal: signal } = written
   const finding = (what: string, fields: Record<string, unknown>) => ({ what, fix: inService(service, fields) })
@@ -55,6 +56,7 @@ function* fieldProblems({ service, written }: ComposeMember): Generator<Finding>
     yield finding(`has \`stop_signal: ${signal}\`, which Trellis cannot send`, { stop_signal: 'SIGTERM' })
 }
 
+/** Yields the network settings of which no private copy can be made, and addresses that need a published port. */
 function* networkProblems(
   { service, written }: ComposeMember,
   { services, networks = {} }: ComposeModel,
@@ -109,6 +111,7 @@ function subnetAround(addresses: readonly string[]): string {
   return `${[24, 16, 8, 0].map(shift => (first >>> shift) & 255).join('.')}/${prefix}`
 }
 
+/** Yields each way in which a service gets the socket of the container engine. */
 function* socketProblems(
   { service, written }: ComposeMember,
   mounts: readonly PlannedMount[],

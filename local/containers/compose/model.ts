@@ -94,9 +94,11 @@ export interface ComposeMember {
  */
 export const parseComposeModel = (json: string): ComposeModel =>
   JSON.parse(json, (_, value) => (typeof value === 'string' ? value.split('$$').join('$') : value))
+/** Returns the model as JSON that Compose can read, with each `$` doubled again. */
 export const printComposeModel = (model: ComposeModel): string =>
   JSON.stringify(model, (_, value) => (typeof value === 'string' ? value.split('$').join('$$') : value))
 
+/** Returns the secrets in the commands and variables of all services, so that logs can be redacted. */
 export const projectSecrets = ({ services }: ComposeModel) => ({
   secrets: Object.values(services).flatMap(({ entrypoint, command, environment }) =>
     secretsIn({ entrypoint, command, env: environment }),

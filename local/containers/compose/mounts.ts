@@ -41,6 +41,7 @@ export function planMounts(
   sourceAt: (path: string) => BindSource,
   imageVolumes: (member: ComposeMember) => readonly string[] = () => [],
 ) {
+  /** Returns all mounts of a member: its own, those of `volumes_from`, and the volumes that its image declares. */
   function mountsOf(member: ComposeMember): ComposeMount[] {
     const { volumes = [], volumes_from = [] } = member.written
     const declared = imageVolumes(member).filter(path => !tmpfsPaths(member.written).includes(path))
@@ -60,6 +61,7 @@ export function planMounts(
     })
   }
 
+  /** Returns the source of a bind mount in a list, which is empty unless the source may hold the project's data. */
   function dataAt({ type, source = '' }: ComposeMount): BindSource[] {
     const found = type === 'bind' && !SYSTEM_PATH.test(source) ? [sourceAt(source)] : []
     return found.filter(({ kind }) => kind !== 'special')
@@ -78,6 +80,7 @@ export function planMounts(
   const keyOf = (source: string, from: FreshVolume['from']): string =>
     volumes.getOrInsert(source, { key: `data${volumes.size}`, from }).key
 
+  /** Gives the mount a `place` in one of our volumes, unless it can stay as it is. */
   function plan(mount: ComposeMount): PlannedMount {
     if (mount.type === 'volume') {
       const source = required(mount.source, 'the source of the volume at', mount.target)
@@ -111,6 +114,7 @@ export const dataLayoutOf = ({ mounts }: MountPlan): DataLayout =>
 export const movedData = (before: DataLayout, now: DataLayout): string[] =>
   Object.keys(now).filter(mount => now[mount] !== before[mount])
 
+/** Returns the member's writable bind mounts that stay as they are, and so lead to the engine's machine. */
 const uncopiedMounts = ({ mounts }: MountPlan, member: ComposeMember): PlannedMount[] =>
   required(mounts.get(member), 'the mounts of', member.key).filter(
     ({ type, place, read_only }) => type === 'bind' && !place && !read_only,

@@ -24,12 +24,14 @@ export const reset = () => Object.assign(new Scalar(null), { tag: '!reset' })
 /** Returns a list that takes the place of the user's. */
 export const replacing = (items: readonly string[]) => Object.assign(new YAMLSeq(), { tag: '!override', items })
 
+/** Returns the overrides that set these fields of a service. */
 export const inService = (service: string, fields: Readonly<Record<string, unknown>>): ComposeOverride[] =>
   Object.entries(fields).map(([field, value]) => ({ path: ['services', service, field], value }))
 
 const USE_FILE =
   'save the lines below as a file, and add it at the end of `spec.compose.files`, or as another --from of `init`; `scale: 0` in it turns off a service that you do not need'
 
+/** Returns the lines of the YAML file with all these overrides. */
 function overrideLines(overrides: readonly ComposeOverride[]): string[] {
   const file = new Document({})
   const byPath = new Map<string, ComposeOverride>()

@@ -1,5 +1,6 @@
 // The site of a testnet whose containers Compose starts. Several testnets may share one project. The first of them then
 // starts and removes all containers, and each testnet supervisor controls only its own nodes. See ADR 26 and ADR 27.
+// A *site* (`NodeSite`) starts and controls the nodes in one kind of place. A *member* is one container of the project.
 
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
@@ -108,8 +109,8 @@ export function composeSite(options: SiteOptions): NodeSite {
   const session = new EngineSession(options, { ownsNodes: true, gateOf })
 
   /**
-   * Returns the node's gate. A starting node may give up if its signer, its database or another chain is silent, so the
-   * gate never blocks those.
+   * Returns the node's *gate*, the kernel rules that keep peers from it while it starts. A starting node may give up if
+   * its signer, its database or another chain is silent, so the gate never blocks those.
    */
   function gateOf(node: string): GateTerms | undefined {
     if (!nodeOf(node) || testnet.spec.dependsOn) return undefined
@@ -119,12 +120,14 @@ export function composeSite(options: SiteOptions): NodeSite {
     return { ports: [], spared: needed.map(({ name }) => name) }
   }
 
+  /** Returns the ports of the member's sidecar and node supervisor inside its container. */
   function portsOf(member: ComposeMember) {
     const shift = PORT_STEP * members.filter(({ namespace }) => namespace === member.namespace).indexOf(member)
     const { p2p, http, admin } = POD_PORTS
     return { p2p: p2p + shift, http: http + shift, admin: admin + shift, supervisor: SUPERVISOR_PORT + shift }
   }
 
+  /** Returns the image of the member's present build, and how its program is started and stopped. */
   function processOf({ name, written, image: own }: ComposeMember) {
     const build = builds.get(name)
     const image = build?.image ?? (build?.release === 'next' ? nextImage : undefined) ?? own
@@ -136,6 +139,7 @@ export function composeSite(options: SiteOptions): NodeSite {
     return { image, Config, start: { command, stopSignal: exec?.stopSignal ?? stopSignal, stopTimeoutMs } }
   }
 
+  /** Returns the private copy of the project, with a node supervisor in each container but the setup services. */
   function derived(): ComposeModel {
     return deriveProject(model, project.plan, shared.place, (member, service) => {
       if (member.isSetup) return service
@@ -200,6 +204,7 @@ export function composeSite(options: SiteOptions): NodeSite {
     })
   }
 
+  /** Replaces the member's container by one with this build, which does not run yet. Returns its id. */
   async function recreate(member: ComposeMember, build: OtherBuild | undefined): Promise<string> {
     const guest = members.find(other => other !== member && !other.isSetup && other.namespace === member.key)
     if (guest) throw new Error(`${guest.service} would lose the network of ${member.service}`)
@@ -234,6 +239,7 @@ export function composeSite(options: SiteOptions): NodeSite {
       }
   }
 
+  /** Prepares and starts the whole project. Returns the ids of its containers by the keys of their members. */
   async function startProject(read: ComposeProject, signal: AbortSignal): Promise<Map<string, string>> {
     const { engine, labels, agent } = session
     const terms = { labels, connectOutside, signal, progress: warn }
@@ -259,6 +265,7 @@ export function composeSite(options: SiteOptions): NodeSite {
     return ids
   }
 
+  /** Joins the project that another testnet has started. Returns the ids as `startProject` does. */
   function joinProject(read: ComposeProject, signal: AbortSignal): Promise<Map<string, string>> {
     shared = readJson(sharedFile) as SharedProject
     project = openProject(session.engine, read, members, shared, signal)
@@ -289,6 +296,7 @@ export function composeSite(options: SiteOptions): NodeSite {
     await Promise.all(tracked)
   }
 
+  /** Starts or joins the project, connects to this testnet's containers, and waits until its nodes are ready. */
   async function open(signal: AbortSignal): Promise<void> {
     // A first start that was killed may have left half of the data.
     if (!keptLayout) await removeFromEngine(record, false)

@@ -114,6 +114,7 @@ export function openProject(
     return byService
   }
 
+  /** Rethrows a failure of `compose up` with a better fix, and with the output of the container that failed. */
   async function explain(error: unknown): Promise<never> {
     if (!(error instanceof LocalError)) throw error
     if (/overlaps|subnet .* already used/.test(error.message)) {

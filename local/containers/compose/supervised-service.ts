@@ -15,7 +15,8 @@ export const STATE_MOUNT = '/opt/trellis-state'
 type ImageConfig = Partial<ImageInspectInfo['Config']> & { readonly StopSignal?: string }
 
 /**
- * Returns what the engine would run, and how it would stop that. An entrypoint in the file drops the image's command.
+ * Returns the command that the engine would run for this service, and the signal with which it would stop it. If the
+ * Compose file sets an entrypoint, the image's command is dropped.
  */
 export function effectiveProcess(service: ComposeService, { Entrypoint, Cmd, StopSignal }: ImageConfig) {
   const { entrypoint, command, stop_signal: signal = StopSignal } = service

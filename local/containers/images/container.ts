@@ -19,6 +19,7 @@ export const CONTAINER_CONFIG = '/etc/trellis/node.json'
 
 type ImageConfig = ImageInspectInfo['Config']
 
+/** What `planContainer` needs to know of one node. */
 export interface NodePlacement {
   readonly spec: Testnet['spec']
   readonly group: ProcessGroup

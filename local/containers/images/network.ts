@@ -11,9 +11,8 @@ import type { EngineSession } from '../engine-session.ts'
 const MAX_ATTEMPTS = 16
 
 /**
- * Creates the network, and returns the address of each node. With `warnOfMove`, nodes whose addresses are taken
- * get others.
- * @throws the engine's error
+ * Creates the network, and returns the IP address of each node. Nodes keep the addresses of an earlier start. If those
+ * are in use and `warnOfMove` is given, it gets a warning and the nodes get new addresses. @throws the engine's error
  */
 export async function createNodeNetwork(
   { engine, folder, labels }: EngineSession,

@@ -1,4 +1,5 @@
 // The site of a testnet that names images. Each node gets what it would have in a pod (ADR 27).
+// A *site* (`NodeSite`) starts and controls the nodes in one kind of place, here in containers of Docker or Podman.
 
 import { randomBytes } from 'node:crypto'
 import { mkdirSync } from 'node:fs'
@@ -82,7 +83,7 @@ export class ImageSite implements NodeSite {
   }
 
   async open(signal: AbortSignal): Promise<void> {
-    await this.#build(signal).catch(engineFailure(`start ${this.#options.record.name}`))
+    await this.#createAll(signal).catch(engineFailure(`start ${this.#options.record.name}`))
   }
 
   handle(node: NodeRecord, reports: NodeReports): SupervisedHandle {
@@ -106,7 +107,8 @@ export class ImageSite implements NodeSite {
     return this.#session.close()
   }
 
-  async #build(signal: AbortSignal): Promise<void> {
+  /** Starts the engine agent, creates the network, and starts each node's container, whose node then still waits. */
+  async #createAll(signal: AbortSignal): Promise<void> {
     const { folder, record } = this.#options
     const names = record.nodes.map(({ name }) => name)
     await this.#session.open()
@@ -150,6 +152,7 @@ export class ImageSite implements NodeSite {
     return required(this.#configs.get(node), 'the configuration of node', node)
   }
 
+  /** Computes the configuration of each node and service, by its name. */
   #configsOf(testnet: Testnet): Map<string, Config> {
     const direct = recordedEngine(this.#options.record).appliesLinks
     const input = {
@@ -162,7 +165,7 @@ export class ImageSite implements NodeSite {
     )
   }
 
-  async #place({ name, group: groupName, stopTimeoutMs = 0 }: NodeRecord): Promise<NodePlacement> {
+  async #placementOf({ name, group: groupName, stopTimeoutMs = 0 }: NodeRecord): Promise<NodePlacement> {
     const { spec } = this.#testnet
     const { engine, agent, volumes } = this.#session
     const group = required(
@@ -186,8 +189,9 @@ export class ImageSite implements NodeSite {
     }
   }
 
+  /** Creates the node's container, with its own build or with `build`, and returns its id. It does not run yet. */
   async #createNode(node: NodeRecord, build?: OtherBuild): Promise<string> {
-    const place = await this.#place(node)
+    const place = await this.#placementOf(node)
     // Podman removes no container while others use its namespaces.
     for (const { name } of processImages(place.group))
       await unlessMissing(this.#session.engine.docker.getContainer(`${place.name}.${name}`).remove({ force: true }))
@@ -226,7 +230,7 @@ export class ImageSite implements NodeSite {
    * of them end.
    */
   async #startProcesses(node: NodeRecord, id: string): Promise<string[]> {
-    const place = await this.#place(node)
+    const place = await this.#placementOf(node)
     const { engine, signal } = this.#session
     const started = processImages(place.group).map(async ({ name, image: Image }) => {
       const plan = planContainer(place, (await ensureImage(engine, Image)).Config, name)
@@ -268,8 +272,8 @@ export class ImageSite implements NodeSite {
   }
 
   /**
-   * Does what the operator does in a cluster: one node runs the setup in its image, and the others start with
-   * the result.
+   * Gives the node the files of the *setup*, which are made once for the whole testnet, such as the genesis. As in a
+   * cluster, one node runs the setup in its image, and the others wait here for the result.
    */
   async #bringSetup(node: NodeRecord, id: string): Promise<void> {
     const { engine, signal } = this.#session
@@ -281,6 +285,7 @@ export class ImageSite implements NodeSite {
     await putFiles(engine, id, '/', this.#setupFiles())
   }
 
+  /** Polls the node that runs the setup until it offers the files, stores them for all nodes, and confirms that. */
   async #fetchSetup({ address }: NodeRecord): Promise<void> {
     const { folder, record } = this.#options
     const url = `http://${address.host}:${address.admin}${SETUP_ROUTE}`
