@@ -279,6 +279,7 @@ function releaseField(testnet: Testnet, node: string, group: TestnetGroup) {
 const regionsOf = ({ spec }: Testnet): string[] =>
   spec.network.regions.length > 0 ? spec.network.regions.map(({ name }) => name) : [DEFAULT_REGION]
 
+/** One node of a group with its merged settings, before it gets its keys and peers. */
 interface Member {
   readonly name: string
   readonly group: TestnetGroup
@@ -301,6 +302,7 @@ function testnetSettings({ spec }: Testnet): Settings {
   })
 }
 
+/** Returns the nodes of a group. `below` has the settings of the testnet, which the group and its overrides change. */
 function membersOf(group: TestnetGroup, below: Settings, regions: readonly string[]): Member[] {
   const groupSettings = mergeSettings(below, group)
   return Array.from({ length: group.count }, (_, index) => {
@@ -328,6 +330,7 @@ function loadSenders(members: readonly Member[], spec: Testnet['spec']): Member[
   return members.filter(({ group }) => sendsByDefault(group)).slice(0, MAX_DEFAULT_SENDERS)
 }
 
+/** Returns one sender's part of the load, which this number of `nodes` share equally. */
 function loadOf(
   load: NonNullable<Testnet['spec']['load']>,
   nodes: number,

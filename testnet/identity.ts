@@ -9,7 +9,7 @@ import { bytesToHex, hexToBytes, utf8ToBytes } from '@noble/hashes/utils.js'
 import { dropOldest } from '../foundation/bounded-map.ts'
 import { signingKey } from '../foundation/secrets/ed25519.ts'
 
-/** Changing it changes every identity of every testnet. */
+/** The salt of the key derivation. A change of it would change every identity of every testnet. */
 const SALT = utf8ToBytes('trellis.dev/v1alpha1')
 const KEY_BYTES = 32
 /**

@@ -24,6 +24,7 @@ export const SERVICE_PROGRAM: ProgramSpec = { chain: { protocol: 'exec' } }
 export const flagsOf = (spec: ProgramSpec | undefined): readonly string[] =>
   spec && bundleOf(spec) === 'sidecar' && !spec.load ? sidecarFlags : nodeFlags
 
+/** Returns which program runs a node: the built-in node, a client's sidecar, or a node with an execution client. */
 export function bundleOf(spec: ProgramSpec): 'node' | 'sidecar' | 'execution' {
   if (protocolOf(spec) !== 'trellis') return 'sidecar'
   return spec.chain.execution ? 'execution' : 'node'

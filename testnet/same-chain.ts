@@ -42,7 +42,8 @@ export function chainDifference(testnet: Testnet, earlier: Testnet): string | un
 }
 
 /**
- * `fixed` must be equal. `inputs` only explain why `genesis` differs, because not every client has all of them in
+ * Returns what identifies a testnet's chain. `genesis` is a hash of its genesis. That and the `fixed` parts must be
+ * equal in both testnets. The `inputs` only explain why `genesis` differs, because not every client has all of them in
  * its genesis.
  */
 function chainOf(testnet: Testnet): { genesis: string; fixed: ChainParts; inputs: ChainParts } {

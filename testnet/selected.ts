@@ -1,4 +1,5 @@
-// Turns what the selections of a Testnet have matched into the `nodes` of its groups. Pure.
+// A group can *select* its nodes with `containers` or `pods`, for example by labels. This file turns the containers or
+// pods that were found into the group's list `nodes`, each with a valid name. Pure.
 
 import { checkTestnet } from '../api/check/testnet.ts'
 import { MAX_STOP_TIMEOUT } from '../api/client/exec.ts'

@@ -61,7 +61,7 @@ export function serviceClient(service: ServiceSettings): ServiceSpec['client'] {
   }
 }
 
-/** A service is in no region, so no permanent link applies to it. */
+/** Returns the expanded form of a service. It is in no region, so no permanent link applies to it. */
 export const serviceSpec = (settings: ServiceSettings, { logLevel }: Settings): ServiceSpec => ({
   name: settings.name,
   group: settings.name,

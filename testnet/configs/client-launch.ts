@@ -1,6 +1,8 @@
 // Derives the files and commands of clients from small inputs. On one machine, the testnet supervisor does that for all
 // nodes. In a cluster each pod does it for itself, so that the cluster stores the genesis and the list of nodes once
 // (ADR 29). Pure.
+// A *planned* configuration is one that still has these inputs in place of the files and commands. A *member* is a node
+// as the clients of all other nodes know it (members.ts).
 
 import { sha256 } from '@noble/hashes/sha2.js'
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js'
@@ -145,6 +147,7 @@ export function launchedLayer(layer: ConfigLayer): ConfigLayer {
   return 'clientDir' in config ? config : { ...config, genesisHash }
 }
 
+/** Returns what a preset needs to know of the chain, such as its id and its validators. */
 function chainOf({ genesis, launch }: PlannedClient, members: readonly ClientMember[]): ClientNode['chain'] {
   const byKey = new Map(members.map(({ name, validator, twinOf }) => [validator, twinOf ?? name]))
   return {

@@ -11,6 +11,7 @@ import { restoredMembers, storedMembers } from './members.ts'
 import { nodeConfigs } from './node-config.ts'
 import { FROM_RELAYS, plannedSidecars, type SidecarPlaces, withClientsAt } from './sidecar-config.ts'
 
+/** Returns the complete configuration of each node, with the files and commands of its client. */
 export const executionConfigs = (expanded: ExpandedTestnet, places: SidecarPlaces): ExecutionConfig[] =>
   withClientsAt(plannedExecutions(expanded, places), expanded, places).map(({ genesisHash: _, ...config }) => config)
 
@@ -60,6 +61,7 @@ export function plannedExecutions(expanded: ExpandedTestnet, places: SidecarPlac
   })
 }
 
+/** Returns the greatest height at which the calendar has a fork of the execution client, or 0 if it has none. */
 function lastForkHeightOf({ calendar = [], nodes }: ExpandedTestnet): number {
   const forks = describePeriods({ execution: executionClients.find(name => name === nodes[0]?.client?.client.name) })
   return Math.max(0, ...calendar.map(({ name, unit, at = 0 }) => (name in forks && unit === 'blocks' ? at : 0)))

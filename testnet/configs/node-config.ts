@@ -53,7 +53,7 @@ export function nodeConfigs(
   })
   const peersOf = peerLists(expanded, addressOf)
   const { defences, nodes } = expanded
-  const sharers = defences?.hostLimits === false ? MAX_PER_HOST : mostOnOneHost(addresses)
+  const nodesPerHost = defences?.hostLimits === false ? MAX_PER_HOST : mostOnOneHost(addresses)
   const roster = (nodes.every(isHonest) ? [] : nodes.filter(isHonest)).map(({ name, validator }) => ({
     ...required(peersOf([name])[0], 'the peer', name),
     ...(validator && { validator }),
@@ -81,7 +81,7 @@ export function nodeConfigs(
         bootstrap: [],
         discovery,
         // When nodes share a host, the limit per host must not keep them from connecting.
-        limits: { ...limits, perHost: Math.min(MAX_PER_HOST, limits.perHost * sharers) },
+        limits: { ...limits, perHost: Math.min(MAX_PER_HOST, limits.perHost * nodesPerHost) },
       },
       ...(spec.load && !spec.client && { load: spec.load }),
       ...(defences && { defences }),

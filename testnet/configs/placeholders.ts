@@ -97,7 +97,7 @@ export class Placeholders {
   all(): Record<string, unknown>[] {
     return [...this.#nodes.values()].map(node => ({
       ...Object.fromEntries(
-        Object.entries(this.#own(node.twinOf ? withoutKey(node) : node)).map(([key, value]) => [key, value()]),
+        Object.entries(this.#nodeValues(node.twinOf ? withoutKey(node) : node)).map(([key, value]) => [key, value()]),
       ),
       ...Object.fromEntries(identityPlaceholders.map(key => [key, this.identity(node.name, key)])),
       ...addressValues(this.#places.get(node.name) ?? node),
@@ -122,13 +122,17 @@ export class Placeholders {
     return [...this.#nodes.values()].flatMap(node => (node.twinOf ? [] : (this.#places.get(node.name) ?? node)))
   }
 
+  /**
+   * Returns the value of a placeholder that describes the node itself, or undefined if `key` is no such placeholder.
+   */
   #value(name: string, key: string): string | undefined {
     if (Object.hasOwn(identities, key)) return this.identity(name, key as Identity)
-    const own: Readonly<Record<string, () => string>> = this.#own(this.#node(name))
+    const own: Readonly<Record<string, () => string>> = this.#nodeValues(this.#node(name))
     return Object.hasOwn(own, key) ? own[key]?.() : undefined
   }
 
-  #own({ name, index, keys, validator, publicKey, twinOf }: KnownNode) {
+  /** Returns a function for each placeholder of the node's name, index and keys, which computes its value. */
+  #nodeValues({ name, index, keys, validator, publicKey, twinOf }: KnownNode) {
     return {
       name: () => name,
       index: () => String(index),
@@ -143,7 +147,10 @@ export class Placeholders {
   }
 }
 
-/** A setup that makes a genesis from all nodes with a key must not get a validator twice. */
+/**
+ * Returns a twin without its validator key. A setup that makes a genesis from all nodes with such a key would otherwise
+ * get the same validator twice.
+ */
 const withoutKey = ({ validator: _, ...node }: KnownNode): KnownNode => ({
   ...node,
   keys: { network: node.keys.network },

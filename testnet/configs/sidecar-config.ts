@@ -1,4 +1,6 @@
 // Makes the configurations of the sidecars of a testnet whose nodes are clients of other projects. Pure.
+// A sidecar is the process beside a client that starts it and reads its API. Unless clients connect directly, each
+// dials its peers through *relays*, which are TCP proxies in its sidecar.
 
 import { placeholdersIn } from '../../api/client/placeholders.ts'
 import { type SidecarConfig, sidecarConfigSchema } from '../../api/configs/sidecar-config.ts'

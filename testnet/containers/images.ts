@@ -12,6 +12,7 @@ type Spec = Testnet['spec']
 
 const AS_PROCESSES = 'set TRELLIS_PROCESSES=1 to run the programs of this machine instead of the images'
 
+/** Returns the image that the Testnet names for the group: in its release or client, in the group, or in the spec. */
 const namedImage = (spec: Spec, group: TestnetGroup) => startingClient(spec, group)?.image ?? group.image ?? spec.image
 
 const namesReleaseImage = ({ releases }: Spec): boolean => releaseName.options.some(name => releases?.[name]?.image)

@@ -57,6 +57,7 @@ const unmet: Readonly<Record<Prerequisite, ((spec: Spec, site: Site) => Lack | f
   command: 'known by each node',
 }
 
+/** Returns why the ability in this cell of the site table is missing, or undefined if the file shows no reason. */
 function lackIn(cell: SiteCell, spec: Spec, site: Site): Lack | undefined {
   if (cell === 'yes') return undefined
   if ('reason' in cell) return cell

@@ -1,4 +1,5 @@
-// Gives the nodes of a testnet settings that differ, and that must not matter to the chain (ADR 22). Pure.
+// Gives the nodes of a testnet different time zones, numbers of cores and caches. None of that may matter to the chain,
+// so nodes that then disagree have shown non-deterministic code (ADR 22). Pure.
 
 import { overrideClient } from '../../api/client/preset.ts'
 import { isHonest } from '../../api/control/attack.ts'

@@ -89,7 +89,10 @@ export function checkPart(part: ExperimentPart, world: WorldName): RuleViolation
   return violations.length > 0 ? [...violations, ...checkAbilities(intendedRun(part, world))] : []
 }
 
-/** All testnets of a run must have the same faults and stages, so none can get an upgrade of its own. */
+/**
+ * Refuses a run of several testnets to which Trellis would have to add an upgrade (implied-upgrades.ts). All testnets
+ * of a run must have the same faults and stages, so none can get an upgrade of its own.
+ */
 const checkImplied = ({ experiment, testnet, others }: ExperimentPart): RuleViolation[] =>
   when(
     others.length > 0 && testnet.spec.releases && experimentOn(experiment, testnet).faults.some(it => it.isImplied),
@@ -98,7 +101,10 @@ const checkImplied = ({ experiment, testnet, others }: ExperimentPart): RuleViol
     'write `upgrade: {}` into the first stage, and wipe no node after it',
   )
 
-/** A node whose other release has no image would stay in the one that it has, and the run would test nothing. */
+/**
+ * Refuses a change of release if only one release has an image. The node would stay in the image that it has, and the
+ * run would test nothing.
+ */
 function checkReleaseImages({ experiment, testnet }: ExperimentPart): RuleViolation[] {
   const { spec } = testnet
   // A Compose file names the image of the previous release.
@@ -130,7 +136,10 @@ export function resolveRun(written: ChaosExperiment, testnet: Testnet, faults = 
 /** Assigns a `link` fault between two testnets to the one that opens the connections, because its relays carry them. */
 function withLinkAtDialer(fault: FaultSpec, all: readonly Testnet[]): FaultSpec {
   const { link, select: { testnet = required(all[0], 'the first testnet').metadata.name } = {} } = fault
-  /** In a Compose project both may dial, and then a dependent chain must know of the fault. */
+  /**
+   * Returns how strongly one testnet needs another: 0 not at all, 1 only for its services, 2 for its chain. In a
+   * Compose project both may dial, and then a dependent chain must know of the fault.
+   */
   const needOf = (from: string | undefined, to: string | undefined): number => {
     const uses = all
       .filter(({ metadata }) => metadata.name === from)

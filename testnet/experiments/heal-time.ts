@@ -1,4 +1,6 @@
-// The time that a healthy network may need to become one chain again.
+// Computes how long the *heal* of an experiment may take, which is the time from the end of the last fault until all
+// nodes follow one chain again. A fault of *open length* ends when its work is done, so only a run shows how long it
+// lasts.
 
 import { firstSnapshotHeight } from '../../api/client/state-sync.ts'
 import { isFinalByVotes } from '../../api/testnet/promises.ts'
@@ -19,12 +21,13 @@ import { blockIntervalSource, chainPromises } from './promises.ts'
 /** Linux waits at most so long before it retransmits (TCP_RTO_MAX). */
 const MAX_RETRANSMIT_MS = 120_000
 /**
- * Each validator votes once in an epoch, so equal branches can take turns as the head: with Lodestar for up to three.
+ * The epochs that a chain may need to decide between two equal branches. Each validator votes once in an epoch, so the
+ * branches can take turns as the head. With Lodestar that has lasted up to three epochs.
  */
 const UNDECIDED_EPOCHS = 4
 /**
- * Only a new block ends a tie or shows a node that it is behind. It may take so many intervals, by chance or
- * by timeouts.
+ * The heal gets at least this many block intervals. Only a new block ends a tie or shows a node that it is behind, and
+ * chance or timeouts may delay that block for so long.
  */
 const HEAL_BLOCKS = 20
 /** The measured length of a fault is rounded up by about this factor at most, so that a day has some fifty steps. */

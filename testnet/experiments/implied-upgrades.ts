@@ -1,5 +1,8 @@
 // Adds the upgrades that an experiment needs because the releases of its testnet cannot run side by side (ADR
 // 21). Pure.
+// There are two cases. If the previous release always halts at a height, an experiment without an upgrade gets one as
+// its first stage. If a node is wiped after the upgrade, and the next release cannot sync the old blocks, the node goes
+// back to the previous release and is upgraded again when it halts.
 
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { LEAST_HEAL_MS } from '../../chaos/experiment/resolve.ts'
@@ -45,6 +48,7 @@ function withUpgradeFirst(faults: readonly ExperimentFault[]): ExperimentFault[]
   return [...later, impliedUpgrade('upgrade', faults)]
 }
 
+/** Returns the upgrade of the nodes that this fault wipes, which waits until they have synced to the halt. */
 function upgradeAfter({ fault, targets }: CompiledFault, others: readonly ExperimentFault[]): ExperimentFault {
   return {
     ...impliedUpgrade(`${fault.name}-upgrade`, others),
@@ -55,6 +59,7 @@ function upgradeAfter({ fault, targets }: CompiledFault, others: readonly Experi
   }
 }
 
+/** Returns a fault that upgrades all nodes at the halt, under a name that none of the `others` has. */
 function impliedUpgrade(name: string, others: readonly ExperimentFault[]): ExperimentFault {
   if (others.some(other => other.name === name)) return impliedUpgrade(`${name}-implied`, others)
   return {

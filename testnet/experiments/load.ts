@@ -1,4 +1,4 @@
-// What a Testnet's file says about the workload of its runs.
+// Derives from a Testnet the *workload* of its runs, which is the transactions that a run sends and checks.
 
 import { TRANSACTION_OVERHEAD_BYTES } from '../../api/check/chain.ts'
 import { apiSettingsOf } from '../../api/client/client-api.ts'
@@ -47,6 +47,10 @@ export function loadFactsOf({ spec }: Testnet, nodes: readonly NodeSpec[], block
   }
 }
 
+/**
+ * Returns the options for generated transactions, or why they are not allowed. Returns neither if no client has a
+ * generator.
+ */
 function generatorFactsOf(
   spec: Testnet['spec'],
   nodes: readonly NodeSpec[],
@@ -82,6 +86,7 @@ function findPayers({ chain, groups }: Testnet['spec']): string | undefined {
   return [...new Set(payers)].join(', and ') || undefined
 }
 
+/** Returns why Trellis sends no transactions to this testnet, as `REASON; FIX`. Returns undefined if it can send. */
 function explainNoSending(spec: Testnet['spec'], nodes: readonly NodeSpec[]): string | undefined {
   if (spec.load?.rate === 0) return 'the workload is off; raise spec.load.rate'
   if (isAttached(spec) && !spec.load) return 'nodes that already run get transactions only on request; write spec.load'

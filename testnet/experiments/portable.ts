@@ -1,4 +1,6 @@
 // Fits an experiment with `portable: true` to the chain on which it runs, or says why it does not fit (ADR 33).
+// A portable experiment is written for any chain. Its times are stretched to the chain's block interval, and limits
+// that the chain does not promise are dropped.
 
 import { apiSettingsOf } from '../../api/client/client-api.ts'
 import { blockKeepers, hasStateSync, prunesBlocks } from '../../api/client/state-sync.ts'
@@ -142,6 +144,7 @@ function atOwnPeriod(fault: ExperimentFault, facts: TestnetFacts): ExperimentFau
   return longest ? { ...fault, when: { ...when, boundary: longest.name } } : fault
 }
 
+/** Returns the fault with `stretch` applied to its times and durations. */
 function stretched(fault: ExperimentFault, stretch: (ms: number) => number): ExperimentFault {
   const { atMs, stage, durationMs, when, action } = fault
   const { after, withinMs, delayMs = 0 } = when ?? {}
@@ -199,6 +202,7 @@ function networksDuring(some: readonly CompiledFault[], all: readonly CompiledFa
   return some.flatMap(fault => connectivity.between(plannedSpan(fault))).map(({ network }) => network)
 }
 
+/** Counts the sides of a partition that hear a quorum of the validators, leaving out the nodes in `without`. */
 const sidesWithQuorum = (network: Reachability, facts: TestnetFacts, without = new Set<string>()): number =>
   network.sides().filter(([first]) => {
     const voters = network.heardBy(required(first, 'the first node of a side')).difference(without)

@@ -1,5 +1,5 @@
-// Writes the rounds of a soak. Each is an ordinary experiment with a mild fault that the chain promises to
-// survive. Pure.
+// Plans the rounds of a soak test, which keeps one chain under load for hours. Each round is an ordinary experiment
+// with a mild fault that the chain promises to survive. Most faults hit one node, the *spare node*. Pure.
 
 import { checkPlain } from '../../api/parsing/parse.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
@@ -113,6 +113,7 @@ function roundWith(name: MildFaultName, subject: SoakSubject, state: SoakState, 
   return obstacle?.text ?? whyUnfit(run.experiment, testnet) ?? experiment
 }
 
+/** Returns the experiment of the next round, with the faults of `draft`. `leftMs` is the rest of the soak's time. */
 function roundOf(subject: SoakSubject, state: SoakState, draft: RoundDraft, leftMs: number): ChaosExperiment {
   const { experiment } = subject
   const { testnet, plannedMs } = state

@@ -11,7 +11,9 @@ import { describeApi } from '../../clients/families/specs.ts'
 import type { NodeSpec } from '../spec.ts'
 
 /**
- * Returns what the nodes of a group can do by their family and by their own commands; undefined when that is nothing.
+ * Returns the changes, such as `join` or `leave`, that a group's nodes can make, each with the node that must request
+ * it. They come from the client's preset or standard API, and from `exec.validators`. Returns undefined if there are
+ * none.
  */
 export function changesOfGroup(
   spec: Testnet['spec'],
@@ -20,7 +22,7 @@ export function changesOfGroup(
   { validators }: Pick<ChainPromises, 'validators'>,
 ): ChangeSenders | undefined {
   const hasMembers = settings?.exec?.validators?.rejoinArgs !== undefined
-  // In such a cluster a full node is a member from the start, whatever the file says.
+  // `rejoinArgs` marks a cluster like etcd, in which a full node is a member from the start, whatever the file says.
   const mayValidate = isProducer(group) || (group.role === 'full' && !hasMembers)
   if (!client || !settings || !mayValidate || validators === 'fixed') return undefined
   const ofFamily = hasOwnQuery(settings.exec)

@@ -1,4 +1,5 @@
-// Chooses the wallet of each node for a run, in every world.
+// Chooses the *wallet* of each node, through which a run sends transactions to the node and reads from it. The wallet
+// of a client runs in its sidecar, and that of a built-in node runs in this process.
 
 import { isTwin } from '../../api/testnet/roles.ts'
 import { APPLICATION_ACCOUNTS } from '../../api/testnet/testnet.ts'
@@ -39,6 +40,7 @@ function builtInWallets({ runAccounts, genesis }: ExpandedTestnet): (node: Walle
   return node => new BuiltInWallet(node, signers, root)
 }
 
+/** Returns the calls that a `BuiltInWallet` makes to its node, as requests to the node's HTTP API. */
 function overHttp(client: NodeClient, isLight: boolean): WalletNode {
   // Each call ends at its deadline.
   const options = () => ({ signal: new AbortController().signal })

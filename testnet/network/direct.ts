@@ -1,4 +1,5 @@
-// Which clients need direct connections. Relays carry only TCP, and only to the port `p2p`. Pure.
+// Finds out which clients need *direct connections*, in which peers reach each other through the kernel's network. The
+// alternative is *relays*: TCP proxies in the sidecars, which carry only TCP, and only to the port `p2p`. Pure.
 import { namesMembers, placeholdersIn } from '../../api/client/placeholders.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { clientOf } from '../expand.ts'
@@ -34,7 +35,7 @@ export function whyDirect({ spec }: Pick<Testnet, 'spec'>): string | undefined {
   return undefined
 }
 
-/** Returns how a client writes a peer and a member. */
+/** Returns the templates of one entry in the placeholders `{peers}` and `{members}`, such as `{id}@{host}:{port}`. */
 export function formsOf({ client, settings: { exec } }: GroupClient): { peer: string; member: string } {
   const peer = exec?.peer ?? client.peer ?? '{host}:{port}'
   return { peer, member: exec?.member ?? peer }

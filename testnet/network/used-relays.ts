@@ -1,5 +1,6 @@
 // Where the programs of a testnet reach the other testnets that they use. Each port has a relay, so that a fault can
 // cut the link. Pure.
+// A *relay* is a TCP proxy. The programs dial it `at` a local address, and it connects `to` the other testnet.
 
 import type { TestnetRelay, UsedProcess } from '../../api/testnet/several-testnets.ts'
 import { required } from '../../foundation/required.ts'

@@ -1,4 +1,5 @@
 // Gives the clients and services of a testnet the variables of the other testnets that they use. Pure.
+// These are the variables of `trellis env` with the testnet's name in them, such as TRELLIS_HUB_RPC_URL.
 
 import { environmentAt, nodeVariables, type ServedBy, type ServedChain, toVariables } from '../../api/access.ts'
 import { fillFirst, placeholdersIn } from '../../api/client/placeholders.ts'
@@ -81,6 +82,7 @@ export function withUsedTestnets(
   return { ...testnet, spec: { ...spec, groups, services } }
 }
 
+/** Returns the client or service with the variables added to its `env`, and filled into its placeholders. */
 function withVariables<Program extends { env?: object | undefined }>(
   program: Program,
   variables: Record<string, string>,

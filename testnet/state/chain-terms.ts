@@ -1,4 +1,5 @@
-// What the conditions of a testnet demand of its chain, in every world.
+// Derives the `ChainTerms` of a testnet: the block interval and the pace of finality against which its conditions, such
+// as `Converged` and `Finalizing`, are checked (convergence.ts).
 import { isFinalByVotes } from '../../api/testnet/promises.ts'
 import { checkpointBlocks } from '../../chaos/model/chain/convergence.ts'
 import type { ExpandedTestnet } from '../spec.ts'

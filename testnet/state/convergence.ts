@@ -1,5 +1,6 @@
-// The conditions of a testnet (docs/guides/kubernetes/not-ready.md), the same for processes of one machine and for
-// pods. Pure.
+// Computes the conditions of a testnet from the statuses of its nodes: `Provisioned`, `Connected`, `Converged`,
+// `Finalizing`, and `Ready`, which sums them up (docs/guides/kubernetes/not-ready.md). The rules are the same for
+// processes of one machine and for pods. Pure.
 
 import type { TestnetCondition } from '../../api/cluster/conditions.ts'
 import { isHonest } from '../../api/control/attack.ts'
@@ -177,7 +178,7 @@ export function headAge(answers: readonly { readonly status: NodeStatus; readonl
   return ages.reduce((least, age) => Math.min(least, age), Number.POSITIVE_INFINITY)
 }
 
-/** Every node answers, can store its data and works. */
+/** Returns the state of `Provisioned`, which holds if every node answers, can store its data and works. */
 function allReady(answered: readonly StatusExcerpt[], silent: readonly string[], remark: string): ConditionState {
   if (silent.length > 0) return noAnswer(silent)
   const unable = answered.filter(({ storeFailure }) => storeFailure !== undefined)
@@ -201,7 +202,7 @@ const noAnswer = (silent: readonly string[]): ConditionState => ({
   reason: silent.length === 0 ? 'no node answers' : `no answer from ${listed(silent)}`,
 })
 
-/** Every node answers, and none is known to be without peers. */
+/** Returns the state of `Connected`, which holds if every node answers, and none is known to be without peers. */
 function connection({ present, silent }: NetworkAnswers): ConditionState {
   if (silent.length > 0 || present.length === 0) return noAnswer(silent)
   const alone = present.filter(({ peers }) => peers && peers.inbound + peers.outbound === 0)
@@ -235,7 +236,7 @@ function whyAlone(alone: readonly StatusExcerpt[], present: readonly StatusExcer
     : ''
 }
 
-/** All nodes follow one chain, and it grows. */
+/** Returns the state of `Converged`, which holds if all nodes follow one chain, and that chain grows. */
 function convergence(
   answers: NetworkAnswers,
   { blockIntervalMs, isIntervalMeasured, emptyBlocks = true }: ChainTerms,
@@ -288,7 +289,7 @@ export function hasGrown(
   return before !== undefined && height !== undefined && height > before
 }
 
-/** Finality keeps up with the chain. */
+/** Returns the state of `Finalizing`, which holds if the newest final block is near enough to the head. */
 function finality(
   { latest }: NetworkAnswers,
   checkpointInterval: number,

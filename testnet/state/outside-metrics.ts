@@ -1,5 +1,6 @@
-// Feeds the series of api/metrics/testnet.ts. Gauges are reset before every scrape, so that those of deleted testnets
-// disappear; outcomes of experiments are counted once.
+// Sets the Prometheus metrics of api/metrics/testnet.ts. They are the *outside view*: they describe whole testnets and
+// experiments, unlike a node's own metrics. Gauges are reset before every scrape, so that those of deleted testnets
+// disappear. The outcome of each experiment is counted once.
 
 import type { AttackFigures } from '../../api/control/attack.ts'
 import { type TestnetMetrics, testnetMetrics } from '../../api/metrics/testnet.ts'
@@ -68,15 +69,16 @@ export class OutsideMetrics {
     ])
       get(name).set(labels, value)
     const there = new Set(testnets.map(keyOf))
-    for (const [key, labels] of this.#counted) if (!there.has(key)) this.#forget(key, labels)
-    for (const testnet of testnets) this.#begin(testnet)
+    for (const [key, labels] of this.#counted) if (!there.has(key)) this.#removeCounters(key, labels)
+    for (const testnet of testnets) this.#initCounters(testnet)
     for (const [key, figures] of this.#attacks)
       this.#showAttack(required(this.#counted.get(key), 'testnet', key), figures)
   }
 
+  /** Counts a run that has ended. Call it once for each run. */
   count({ namespace, testnet, verdict, healMs, attack }: RunOutcome): void {
     const { get } = this.#metrics
-    this.#begin({ namespace, testnet })
+    this.#initCounters({ namespace, testnet })
     get('trellis_experiments_total').inc({ namespace, testnet, verdict })
     if (attack) this.#attacks.set(keyOf({ namespace, testnet }), attack)
     if (healMs !== undefined) get('trellis_experiment_heal_seconds').observe({ namespace, testnet }, healMs / 1_000)
@@ -95,7 +97,7 @@ export class OutsideMetrics {
     set('trellis_attack_cost_bytes', figures.servedBytes, { side: 'victims' })
   }
 
-  #begin(of: TestnetLabels): void {
+  #initCounters(of: TestnetLabels): void {
     const key = keyOf(of)
     if (this.#counted.has(key)) return
     const { namespace, testnet } = of
@@ -105,7 +107,7 @@ export class OutsideMetrics {
     this.#metrics.get('trellis_experiment_heal_seconds').zero({ namespace, testnet })
   }
 
-  #forget(key: string, labels: TestnetLabels): void {
+  #removeCounters(key: string, labels: TestnetLabels): void {
     this.#counted.delete(key)
     this.#attacks.delete(key)
     for (const verdict of verdicts) this.#metrics.get('trellis_experiments_total').remove({ ...labels, verdict })

@@ -1,5 +1,6 @@
 // Turns the state of testnets and experiments into the series of api/metrics/testnet.ts, for pods and for processes of
 // one machine. Pure.
+// These metrics are the *outside view*: what the operator or the testnet supervisor has *seen* of a whole testnet.
 
 import type { TestnetMetrics } from '../../api/metrics/testnet.ts'
 import type { Branch } from '../../api/observing/branch.ts'
@@ -65,7 +66,7 @@ export function testnetSamples(seen: SeenTestnet): GaugeSample[] {
   })
   const lowest = least(heights.map(({ head }) => head))
   const highest = -least(heights.map(({ head }) => -head))
-  const divided = (branches: NonNullable<typeof heads>): GaugeSample[] => {
+  const branchSamples = (branches: NonNullable<typeof heads>): GaugeSample[] => {
     const branchOf = branchByNode(branches)
     // A side that halts makes no branch, and would otherwise raise no alert.
     const fewest = highest - lowest >= FAR_APART_BLOCKS ? 2 : 0
@@ -89,11 +90,12 @@ export function testnetSamples(seen: SeenTestnet): GaugeSample[] {
     sample('trellis_testnet_nodes', desired, { state: 'desired' }),
     sample('trellis_testnet_nodes', ready, { state: 'ready' }),
     ...conditions.map(({ type, holds }) => sample('trellis_testnet_condition', Number(holds), { condition: type })),
-    ...(heads ? divided(heads) : []),
+    ...(heads ? branchSamples(heads) : []),
     ...extremes,
   ]
 }
 
+/** Returns the samples of an experiment that is not over: its phase, its faults in force, its end and its workload. */
 export function experimentSamples({
   namespace,
   testnet,
