@@ -51,13 +51,13 @@ export function comparisonTable({ runs }: Comparison): string[][] {
 
 function figuresOf({ verdict }: ComparedRun): string[] {
   const during: PhaseFigures | undefined = verdict.phases.find(({ name }) => name === 'during')
-  const unless = (value: number | null | undefined, text: (value: number) => string): string =>
+  const orDash = (value: number | null | undefined, text: (value: number) => string): string =>
     value === null || value === undefined ? '-' : text(value)
   return [
-    unless(figureOf(verdict, 'healed', 'tookMs'), span),
-    unless(figureOf(verdict, 'healed', 'deepestBlocks'), String),
-    unless(during?.blockRate, percentText),
-    unless(during?.lag, String),
+    orDash(figureOf(verdict, 'healed', 'tookMs'), span),
+    orDash(figureOf(verdict, 'healed', 'deepestBlocks'), String),
+    orDash(during?.blockRate, percentText),
+    orDash(during?.lag, String),
   ]
 }
 

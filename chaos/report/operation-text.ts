@@ -21,6 +21,7 @@ export function proofLines({ operations = [], at = 0 }: Pick<Finding, 'operation
   return shown.map(operation => `${clockText(operation.start)} ${operation.node}: ${operationText(operation)}`)
 }
 
+/** Returns the texts of the request, and of the answer for the case that the operation succeeded. */
 function exchangeOf(operation: Operation): [request: string, answer: string] {
   const where = 'height' in operation && operation.height !== undefined ? ` at height ${operation.height}` : ''
   switch (operation.kind) {

@@ -82,8 +82,8 @@ export function groupedFindings({
 }: Pick<Verdict, 'findings' | 'gaps'>): { title: string; findings: Finding[] }[] {
   const isAboutForks = ({ id }: { readonly id: string }): boolean => id === 'fork'
   const hasCheckedForks = findings.some(isAboutForks) && !gaps.some(isAboutForks)
-  const hasOnlyTicks = findings.every(({ group, passed }) => group !== 'safety' || passed)
-  const titles = { ...groupTitles, ...(hasOnlyTicks && !hasCheckedForks && { safety: 'Consistency' }) }
+  const hasSafetyPassed = findings.every(({ group, passed }) => group !== 'safety' || passed)
+  const titles = { ...groupTitles, ...(hasSafetyPassed && !hasCheckedForks && { safety: 'Consistency' }) }
   return Object.entries(titles)
     .map(([name, title]) => ({ title, findings: findings.filter(({ group }) => group === name) }))
     .filter(group => group.findings.length > 0)

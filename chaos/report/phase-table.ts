@@ -21,7 +21,7 @@ export const PHASES_NOTE =
 export function phaseTable({ phases }: Pick<Verdict, 'phases'>, listsProducers: boolean): string[][] {
   const listedProducers = listsProducers ? producersOf(phases) : []
   const row = (title: string, text: (phase: PhaseFigures) => string): string[] => [title, ...phases.map(text)]
-  const unless = <T>(value: T | null, text: (value: T) => string): string =>
+  const ifMeasured = <T>(value: T | null, text: (value: T) => string): string =>
     value === null ? 'not measured' : text(value)
   /** Returns no row if no phase has the figure. */
   const optional = <T>(
@@ -30,7 +30,7 @@ export function phaseTable({ phases }: Pick<Verdict, 'phases'>, listsProducers: 
     text: (value: T) => string,
   ) =>
     phases.some(phase => (value(phase) ?? null) !== null)
-      ? [row(title, phase => unless(value(phase) ?? null, text))]
+      ? [row(title, phase => ifMeasured(value(phase) ?? null, text))]
       : []
   const most = (figure: UsageFigure) =>
     optional(
@@ -41,12 +41,12 @@ export function phaseTable({ phases }: Pick<Verdict, 'phases'>, listsProducers: 
   return [
     row('', ({ name }) => name),
     row('lasted', ({ ms }) => span(ms)),
-    row('block rate', ({ blockRate }) => unless(blockRate, percentText)),
-    row('heights finalized', ({ finalized }) => unless(finalized, String)),
-    row('furthest behind', ({ lag }) => unless(lag, blocks => plural(blocks, 'block'))),
-    row('producers', ({ producers }) => unless(producers, all => `${active(all).length} of ${all.length}`)),
-    row('largest share', ({ producers }) => unless(producers, all => shareOf(all, 0))),
-    row('smallest share', ({ producers }) => unless(producers, all => shareOf(all, -1))),
+    row('block rate', ({ blockRate }) => ifMeasured(blockRate, percentText)),
+    row('heights finalized', ({ finalized }) => ifMeasured(finalized, String)),
+    row('furthest behind', ({ lag }) => ifMeasured(lag, blocks => plural(blocks, 'block'))),
+    row('producers', ({ producers }) => ifMeasured(producers, all => `${active(all).length} of ${all.length}`)),
+    row('largest share', ({ producers }) => ifMeasured(producers, all => shareOf(all, 0))),
+    row('smallest share', ({ producers }) => ifMeasured(producers, all => shareOf(all, -1))),
     ...optional('longest pause', ({ longestPauseMs }) => longestPauseMs, span),
     ...optional(
       'finality lag',

@@ -21,6 +21,7 @@ const withoutKernel: Lacks = {
   },
 }
 
+/** Returns the session's run in the form that the checks of the plan take. */
 const runOf = ({ experiment, compiled, testnet, target, shared }: Session): IntendedRun => ({
   experiment,
   compiled,
@@ -60,12 +61,16 @@ async function withLiveLacks(session: Session, compiled: readonly CompiledFault[
   return { ...runOf(session), lacksOf }
 }
 
+/** Returns a message for each fault that should hit nodes of this testnet and hits none. */
 const withoutTargets = (compiled: readonly CompiledFault[]): string[] =>
   compiled
     .filter(each => each.targets.length === 0 && !each.fault.elsewhere && !testnetLinkOf(each))
     .map(({ fault }) => `fault ${fault.name}: hits no node of the testnet; fix its selection`)
 
-/** Only nodes that can have the faults at all are asked for their functions. */
+/**
+ * Returns the obstacles if there are any. Otherwise it asks the nodes, and returns a message for each fault that waits
+ * for a function which their clients do not have.
+ */
 const withUnknownFunctions = async (session: Session, faults: readonly CompiledFault[], obstacles: string[]) =>
   obstacles.length > 0 ? obstacles : await unknownFunctions(session, faults)
 

@@ -83,6 +83,7 @@ export function depthOf({ text }: ThreadDump): 'stacks' | 'kernel' | 'none' {
 
 export const threadCountOf = ({ counts }: ThreadGroup): number => counts.values().reduce((sum, count) => sum + count, 0)
 
+/** Ranks a group by its state: 2 if it is blocked, 1 if it is busy, and 0 if it waits for work. */
 function urgencyOf({ state, frames }: ThreadGroup): number {
   if (STATES.blocked.test(state)) return 2
   // The JVM reports a thread that waits for the network as runnable.

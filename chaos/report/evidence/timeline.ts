@@ -78,6 +78,7 @@ export function runTimelineOf(
   return entries.sort((a, b) => a.at - b.at)
 }
 
+/** Returns all that happened to the nodes and services of one testnet, and the boundaries that its chain crossed. */
 function nodeEntries(history: RunHistory): RunEntry[] {
   const { record } = history
   const textOf = eventTexts(record.testnet)
@@ -88,8 +89,8 @@ function nodeEntries(history: RunHistory): RunEntry[] {
       text: `the chain crosses ${boundaryText(boundary)}`,
     })),
     ...history.interruptions.flatMap(interruptionEntries),
-    ...lifeEntries(history),
-    ...(record.services ? lifeEntries(serviceHistoryOf(history)) : []),
+    ...processLifeEntries(history),
+    ...(record.services ? processLifeEntries(serviceHistoryOf(history)) : []),
     ...statusEntries(history),
     ...record.events.flatMap(({ node, event }) => {
       const level = event.kind === 'alarm' && event.name !== TRANSACTION_PANIC_ALARM && { level: 'error' as const }
@@ -98,6 +99,7 @@ function nodeEntries(history: RunHistory): RunEntry[] {
   ]
 }
 
+/** Returns the entries of a further testnet of the run, each marked with the name of that testnet. */
 function entriesOfOther(history: RunHistory): RunEntry[] {
   const { windows, testnet } = history.record
   return [...windows.flatMap(window => faultEntries(history, window)), ...nodeEntries(history)].map(entry =>
@@ -145,6 +147,7 @@ function faultEntries({ record, windows, ended, compiled }: RunHistory, window: 
   ]
 }
 
+/** Returns an entry for each step of the heal that the network has reached after the last fault. */
 function healEntries(history: RunHistory, verdict: Verdict): RunEntry[] {
   const { faults } = history
   const healed = { ms: figureOf(verdict, 'healed', 'tookMs'), what: 'one stable head on all nodes' }
@@ -155,6 +158,7 @@ function healEntries(history: RunHistory, verdict: Verdict): RunEntry[] {
   )
 }
 
+/** Returns the entries for something that Kubernetes or the container engine did, or for a change of the testnet. */
 function interruptionEntries(interruption: Interruption): RunEntry[] {
   const { node, from, to, isRequested, reasons, change } = interruption
   if (change) return [{ at: from, kind: 'change', text: interruptionText(interruption) }]
@@ -173,7 +177,7 @@ function interruptionEntries(interruption: Interruption): RunEntry[] {
 }
 
 /** Returns what Trellis did to each process, and how each started and ended. */
-function lifeEntries(history: RunHistory): RunEntry[] {
+function processLifeEntries(history: RunHistory): RunEntry[] {
   const { stops, ended } = history
   const verbs = { kill: 'killed', pause: 'paused', restart: 'restarted' }
   return [

@@ -50,7 +50,8 @@ export function comparisonJunit(comparison: Comparison): string {
 /** Returns a test suite for each run. The values that a suite has varied become its properties. */
 export function runsJunit(runs: readonly JudgedRun[]): string {
   const all = runs.map(run => ({ ...run, counts: countsOf(run.verdict) }))
-  const sum = (of: (run: (typeof all)[number]) => number): number => all.reduce((total, run) => total + of(run), 0)
+  const sum = (countIn: (run: (typeof all)[number]) => number): number =>
+    all.reduce((total, run) => total + countIn(run), 0)
   const counts = {
     tests: sum(run => run.counts.tests),
     failures: sum(run => run.counts.failures),

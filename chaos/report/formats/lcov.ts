@@ -5,6 +5,7 @@ import { type Coverage, type FileCoverage, NEVER_RAN } from '../../../api/observ
 /** A breakpoint is removed at its first hit, so code that ran has a count of 1. */
 const countOf = (ranAfterMs: number): number => Number(ranAfterMs !== NEVER_RAN)
 
+/** Returns the record of one source file: its functions and its lines, each with whether it ran. */
 function sectionOf({ path, lines, ranAfterMs, functions }: FileCoverage): string[] {
   return [
     `SF:${path}`,
@@ -20,7 +21,7 @@ function sectionOf({ path, lines, ranAfterMs, functions }: FileCoverage): string
 }
 
 /** Returns the file with only the code that first ran at a time which passes the test. */
-const keeping = (file: FileCoverage, test: (ranAfterMs: number) => boolean): FileCoverage => {
+const withOnlyRunAt = (file: FileCoverage, test: (ranAfterMs: number) => boolean): FileCoverage => {
   const kept = (ms: number): number => (test(ms) ? ms : NEVER_RAN)
   const functions = file.functions.map(each => ({ ...each, ranAfterMs: kept(each.ranAfterMs) }))
   return { ...file, ranAfterMs: file.ranAfterMs.map(kept), functions }
@@ -38,7 +39,7 @@ export function lcovOf({ programs }: Coverage): string {
   const lines = Object.entries(TESTS).flatMap(([name, test]) =>
     files
       .filter(file => name === 'before_faults' || file.ranAfterMs.some(test))
-      .flatMap(file => [`TN:${name}`, ...sectionOf(keeping(file, test))]),
+      .flatMap(file => [`TN:${name}`, ...sectionOf(withOnlyRunAt(file, test))]),
   )
   return lines.map(line => `${line}\n`).join('')
 }

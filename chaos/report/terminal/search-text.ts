@@ -1,4 +1,5 @@
-// The result of a search as lines for a terminal, and a find as the summary in its folder.
+// Formats the result of a search as lines for a terminal. It also writes the summary in the folder of each *find*,
+// which is a failure that the search has confirmed.
 
 import { type Find, faultsTried, type SearchReport, survivedText } from '../../../api/results/search.ts'
 import { age, plural } from '../../../foundation/text/format.ts'

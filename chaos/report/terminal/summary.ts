@@ -143,6 +143,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
   return [...head, ...middle, ...ofSoak, ...tail, ...hint].filter((line, index, all) => line || all[index - 1])
 }
 
+/** Puts the label into the left column of the first line, and indents the other lines. */
 const labelled = (label: string, lines: readonly string[]): string[] =>
   lines.map((line, index) => (index === 0 ? label : '').padEnd(LABEL_COLUMNS) + line)
 
@@ -161,15 +162,16 @@ function fitted(texts: readonly string[], columns: number, most: number): string
 }
 
 /** Returns `no lost blocks (4 restarts)`. */
-const tickText = ({ title, checked }: Finding): string =>
+const passedFindingText = ({ title, checked }: Finding): string =>
   title.replace(/^[A-Z](?=[a-z])/, letter => letter.toLowerCase()) +
   (checked ? ` (${plural(checked.count, checked.unit)}${unjudgedClause(checked)})` : '')
 
+/** Returns a row for each group of findings of a run that has passed, apart from those on the validity of the test. */
 function passRows(verdict: Verdict): Row[] {
   return groupedFindings(verdict).flatMap(({ title, findings }): Row[] => {
     const { group } = required(findings[0], 'the first finding of', title)
     if (group === 'validity') return []
-    const ticks = `✔ ${findings.map(tickText).join(', ')}`
+    const ticks = `✔ ${findings.map(passedFindingText).join(', ')}`
     if (group === 'limits') return [['Experiment', [ticks], 2]]
     return [[title, [ticks], group === 'liveness' ? 4 : 3]]
   })
@@ -253,6 +255,7 @@ const MAX_LOG_ENTRIES = 4
  */
 const OWN_TIME = /(?<=^[A-Z]?)\[?\d{4}-\d\d-\d\d[T| ][\d:.,]+Z?\]?(?= )/
 
+/** Returns at most `room` lines with the log entries that most likely show why the run did not pass. */
 function logLines(
   { cause }: Verdict,
   lead: Finding | undefined,

@@ -44,6 +44,7 @@ export function verdictText(verdict: Verdict, { verbose = false, ...options }: T
   return `${lines.map(line => line.trimEnd()).join('\n')}\n`
 }
 
+/** Returns the whole verdict: each finding with its evidence, the remarks, the coverage and the figures. */
 function allLines(verdict: Verdict, options: LineOptions): string[] {
   const { paint, columns } = lineStyleOf(options)
   // A run without a record has only its reason, of which the summary may show a part.

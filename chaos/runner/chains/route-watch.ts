@@ -1,4 +1,7 @@
 // Sends transfers in one direction of a bridge throughout a run, and records what both chains have of them.
+//
+// A *route* is one direction of a bridge. A *reading* asks both chains for the state of the transfers, and the record
+// keeps what has changed since the reading before.
 
 import { isDeepStrictEqual } from 'node:util'
 import { aheadMsAt } from '../../../api/control/time-jumps.ts'
@@ -30,6 +33,7 @@ const URGENT_EVERY = 3
  */
 const FIRST_AMOUNT = 1_001
 
+/** One of the two chains of a route. */
 export interface RouteEnd {
   readonly session: Session
   variablesAt(node: string): ChainVariables
@@ -72,7 +76,7 @@ export class RouteWatch {
       this.#first.recorder.append({ kind: 'route-limit', route: this.#number, withinMs })
   }
 
-  /** Resolves when the signal has aborted. */
+  /** Sends transfers and takes readings at a steady pace, until the signal aborts or the record is full. */
   async run(signal: AbortSignal): Promise<void> {
     const { experiment, compiled, testnet } = this.#first
     const { steadyMs, restMs } = runLength(experiment, compiled, testnet)
@@ -86,6 +90,7 @@ export class RouteWatch {
     ])
   }
 
+  /** Sends one transfer, and records it with its payer or its error. */
   async #send(signal: AbortSignal): Promise<void> {
     const { sends, readings } = this.record
     // Sending waits for a first reading, which tells the transfers of this run from earlier ones.
@@ -101,6 +106,7 @@ export class RouteWatch {
     if (!signal.aborted) recorder.append({ kind: 'route-send', route: this.#number, send: { at, amount, ...outcome } })
   }
 
+  /** Takes one reading, and records it. */
   async #read(signal: AbortSignal): Promise<void> {
     const { recorder, now } = this.#first
     const at = now()
@@ -129,6 +135,7 @@ export class RouteWatch {
     ]
   }
 
+  /** Returns the node of each chain at which to send and to read. */
   #chooseNodes(): EndNodes {
     const [source, destination] = this.#ends
     // A node may lack old blocks, so each further failure in a row moves on to the next node.
@@ -136,6 +143,7 @@ export class RouteWatch {
     return { source: chooseNode(source, destination, turn), destination: chooseNode(destination, source, turn) }
   }
 
+  /** Returns what one call of the bridge needs: the variables of these two nodes, and a time limit. */
   #endsAt({ source, destination }: EndNodes, signal: AbortSignal): RouteEnds {
     return {
       aheadMs: aheadMsAt(this.#first.record.timeJumps, this.#first.now()),

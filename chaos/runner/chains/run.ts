@@ -30,7 +30,7 @@ import type { Session } from '../session.ts'
 import type { PrepareFault, SharedRun } from '../shared-run.ts'
 import { type RouteEnd, RouteWatch, type WatchedRoute } from './route-watch.ts'
 
-const LOOK_MS = 500
+const POLL_EVERY_MS = 500
 
 export type RunChain = Pick<ChainOptions, 'experiment' | 'target'>
 
@@ -78,12 +78,14 @@ function createBarrier<Value>(count: number, decide: (values: readonly Value[]) 
   }
 }
 
+/** Coordinates the chains of one run. They wait for each other at the steady state, between stages and at the end. */
 class Run {
   readonly #options: ExperimentOptions
   readonly #sessions: Session[] = []
   readonly #progress: JournalProgress[] = []
   readonly #faultEnds = new Map<string, PromiseWithResolvers<void>>()
   #watches: RouteWatch[] = []
+  /** From this time on the chains no longer need to wait for each other. It is undefined until then. */
   #settledAt: number | undefined
 
   constructor(options: ExperimentOptions) {
@@ -95,6 +97,7 @@ class Run {
     return this.#options.chains.length === 1
   }
 
+  /** Returns for how long a chain may have to wait for the other chains and for the bridges after its faults. */
   get #othersMs(): number {
     return this.#first.experiment.othersMs ?? 0
   }
@@ -107,6 +110,7 @@ class Run {
     return required(this.#options.chains[index], 'chain', index).target.testnet.name
   }
 
+  /** Runs all chains side by side, and resolves with the record of the first. */
   async record(): Promise<RunRecord> {
     const { chains, bridges, script, onProgress, ...common } = this.#options
     chains.forEach(assertInjector)
@@ -164,7 +168,7 @@ class Run {
         join,
         experiment: required(experiments[index], 'the experiment of chain', index),
         journal: this.#journalOf(index),
-        onProgress: this.#isAlone ? onProgress : progress => this.#show(index, progress),
+        onProgress: this.#isAlone ? onProgress : progress => this.#reportProgress(index, progress),
       }).catch(error => {
         this.#abortAll(error)
         throw error instanceof PreflightFailed && !this.#isAlone
@@ -224,10 +228,12 @@ class Run {
     for (const session of this.#sessions) session.abort(reasonOf(reason))
   }
 
+  /** Returns the promise that resolves when the fault is over on the testnet that it hits. */
   #endOf(fault: string): PromiseWithResolvers<void> {
     return this.#faultEnds.getOrInsertComputed(fault, () => Promise.withResolvers())
   }
 
+  /** Returns the journal of one chain. The entries of a further chain are wrapped into the journal of the first. */
   #journalOf(index: number): JournalSink {
     const { journal } = this.#options
     return {
@@ -258,7 +264,8 @@ class Run {
     }
   }
 
-  #show(index: number, progress: JournalProgress): void {
+  /** Stores the progress of one chain, and passes that of the whole run to `onProgress`. */
+  #reportProgress(index: number, progress: JournalProgress): void {
     this.#progress[index] = progress
     const chains = this.#progress.map((own, at) => {
       const name = this.#testnetNameAt(at)
@@ -299,6 +306,7 @@ class Run {
     return !late
   }
 
+  /** Raises the time limit of the transfers by the longest cut that any chain has had so far. */
   #allowForCuts(): void {
     const cutMs = Math.max(...this.#sessions.map(({ measuredCutMs }) => measuredCutMs))
     for (const watch of this.#watches) watch.allowForCut(cutMs)
@@ -317,7 +325,7 @@ class Run {
   async #waitFor(message: string, isDone: () => boolean, deadline: number, signal: AbortSignal): Promise<void> {
     const { now } = this.#first
     const wait = async (): Promise<void> => {
-      while (!signal.aborted && !isDone() && now() < deadline) await pause(LOOK_MS, signal)
+      while (!signal.aborted && !isDone() && now() < deadline) await pause(POLL_EVERY_MS, signal)
     }
     await this.#first.showWait(message, deadline, wait())
   }
@@ -333,7 +341,7 @@ class Run {
       this.#sessions.some(({ testnet }) => dependenciesOf(testnet).size > 0)
     while (!signal.aborted && !this.#sessions.every(session => session.enteredAt('heal'))) {
       if (mayWait && this.#sessions.every(session => session.enteredAt('inject'))) this.#readHistories()
-      await pause(LOOK_MS, signal)
+      await pause(POLL_EVERY_MS, signal)
     }
   }
 
@@ -346,6 +354,10 @@ class Run {
       await this.#waitFor('the heal of all chains, and their transfers', () => this.#isSettled(), latest, signal)
   }
 
+  /**
+   * Returns whether the wait between the chains can end, because something has failed or nothing is undecided. It also
+   * stops the sending on each route that has had a transfer since the heal.
+   */
   #isSettled(): boolean {
     const chains = this.#readHistories()
     const steps = [...chains.values()].map(stepAfterStage)

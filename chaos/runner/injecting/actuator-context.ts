@@ -1,7 +1,10 @@
 import type { FaultRun } from '../../faults/fault-run.ts'
 import type { ChaosTarget } from '../../target/target.ts'
 
-/** What the runner's own actuators get, which is more than a fault sees. */
+/**
+ * What the runner gives to its own actuators (leases.ts, maintenance.ts). An actuator injects and lifts a fault at one
+ * node. These get more of the run than the module of a fault sees in `FaultRun`.
+ */
 export interface ActuatorContext
   extends Pick<FaultRun, 'processes' | 'window' | 'report' | 'id' | 'now' | 'isAwaited' | 'onLasting'> {
   readonly target: ChaosTarget

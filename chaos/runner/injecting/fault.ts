@@ -1,6 +1,9 @@
 // Takes one fault from its start to its end: injects it, renews its lease, and lifts it. No fault is left behind,
 // because link rules and host faults expire with their leases, and a fault with a duration is always lifted before the
 // promise resolves.
+//
+// A *lease* is the time for which a node keeps a fault unless the runner renews it. An *actuator* injects and lifts the
+// fault at one node. The fault's *window* is its part of the record, and a *hit* is the entry for one target.
 
 import { pause } from '../../../foundation/async/pause.ts'
 import type { FaultActuator, FaultRun, HoldOptions } from '../../faults/fault-run.ts'
@@ -53,6 +56,7 @@ export const runFault = (compiled: CompiledFault, context: FaultContext, signal:
     maintaining: maintenance => maintenanceActuator(maintenance, context, context.session),
   })
 
+/** Implements `FaultRun.hold`: injects the fault, keeps it for its duration, and lifts it. */
 async function hold(
   act: FaultActuator,
   compiled: CompiledFault,
@@ -116,6 +120,7 @@ async function holdUntilTheEnd(
   }
 }
 
+/** Injects the fault into all targets at once, renews its leases until its end, and lifts it. */
 async function holdAllTogether(
   act: FaultActuator,
   durationMs: number,
@@ -177,8 +182,8 @@ async function holdInTurn(
 }
 
 /**
- * Returns whether all nodes have the fault. A hit is recorded before it is made, so no journal has its effect without
- * its cause.
+ * Injects the fault into these nodes, and returns whether all have it. A fault without a lease is first written to the
+ * journal, so that no journal has its effect without its cause.
  */
 async function inject(
   act: FaultActuator,
@@ -208,6 +213,7 @@ async function inject(
   return (await Promise.all(injected)).every(Boolean)
 }
 
+/** Lifts the fault from these nodes, and reports a failure for each that keeps it. */
 async function lift(
   act: FaultActuator,
   nodes: readonly string[],

@@ -1,5 +1,7 @@
 // Keeps a fault that lasts until the end of the run in force, however long the run takes. Its first lease ends at the
 // planned end of the run, and the runner renews it from there. So the fault still ends if the runner dies.
+//
+// A *lease* is the time for which a node keeps a fault unless the runner renews it.
 
 import { pause } from '../../../foundation/async/pause.ts'
 import type { FaultActuator } from '../../faults/fault-run.ts'
@@ -49,6 +51,7 @@ export class LastingLeases {
     await Promise.all(this.#renewals)
   }
 
+  /** Renews the node's lease each time shortly before it ends, until `stop` is called or the lease has lapsed. */
   async #renew(node: string, firstEnd: number): Promise<void> {
     const { prolong } = this.#act
     const { window, report, now } = this.#context

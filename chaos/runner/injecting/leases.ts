@@ -34,12 +34,14 @@ export function leasedActuator<Item extends Leased, Status>(
   const renewals = new Map<string, Promise<void>>()
   /** For each node that was stopped when the fault began, this resolves with whether it accepted the fault later. */
   const late = new Map<string, Promise<boolean>>()
+  /** Sends the item to the node with a lease until this time, and passes on the counters in the answer. */
   const put = async (node: string, until: number, signal: AbortSignal, timeoutMs: number): Promise<void> => {
     const leased = item(node, Math.ceil(until))
     lapses.set(node, Math.max(lapses.get(node) ?? 0, Math.min(until, leased.endsAt)))
     const status = await store.put(node, leased, { signal, timeoutMs })
     if (status) counted(node, status)
   }
+  /** Retries `put` until the node accepts the item or the lifting begins. Returns whether the node has accepted it. */
   const putWhenBack = async (node: string): Promise<boolean> => {
     while (!lifting.signal.aborted) {
       try {
@@ -51,6 +53,7 @@ export function leasedActuator<Item extends Leased, Status>(
     }
     return false
   }
+  /** Removes the item from the node, with retries for as long as its lease lasts. */
   const end = async (node: string, liftedAt: number): Promise<void> => {
     // A node that was stopped for the whole time had no traffic to act on.
     if ((await late.get(node)) === false && isStopped(node) && target.fidelity !== 'commands') return

@@ -1,5 +1,5 @@
-// Lifts the faults that a lost runner has left in force. Each would also end by itself, but a kill only after its
-// whole duration.
+// Lifts the faults that a runner has left in force when it died. Each would also end by itself, but a kill only after
+// its whole duration.
 
 import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
 import { compile } from '../../faults/compile.ts'
@@ -24,6 +24,7 @@ export async function liftLeftovers(
   // A stored journal names every hit, but may lack a leased fault of its last moments.
   const ids = experiment.faults.flatMap(fault => [fault.name, writtenName(fault)].map(it => rowId(experiment.name, it)))
 
+  /** Starts or resumes the node if a fault still keeps it down, and removes the run's link rules and host faults. */
   async function liftAt(node: string): Promise<void> {
     const open = windows.filter(({ hits }) => hits?.some(hit => hit.node === node && hit.until === null))
     const held = faults.filter(({ fault, traits }) =>

@@ -50,6 +50,7 @@ export function withLostRowsCovered(act: ActOnNodes, session: LiveRun): ActOnNod
     inForce().some(fault => linkUnder(fault, a, b).drop || linkUnder(fault, b, a).drop)
   const isAnyStartingAcross = (node: string): boolean => starting.values().some(other => isCut(node, other.node))
 
+  /** Records the node's counters for each fault in force, before they are lost with its process. */
   async function recordCounters(node: string): Promise<void> {
     const signal = AbortSignal.timeout(COUNTERS_WITHIN_MS)
     const client = session.processClients.get(node)
@@ -62,7 +63,8 @@ export function withLostRowsCovered(act: ActOnNodes, session: LiveRun): ActOnNod
     }
   }
 
-  async function untilRows(node: string): Promise<void> {
+  /** Waits until the node has the link rules of all its cuts again, for at most `ROWS_WITHIN_MS`. */
+  async function waitForLinkRules(node: string): Promise<void> {
     for (const signal = AbortSignal.timeout(ROWS_WITHIN_MS); !signal.aborted; await pause(POLL_EVERY_MS, signal)) {
       const cuts = inForce().filter(({ link, targets }) => link.drop && targets.includes(node))
       if (cuts.length === 0) return
@@ -71,14 +73,15 @@ export function withLostRowsCovered(act: ActOnNodes, session: LiveRun): ActOnNod
     }
   }
 
-  async function inTurn<T>(node: string, start: () => Promise<T>): Promise<T> {
+  /** Calls `start` once no node across a cut is starting, or after `ROWS_WITHIN_MS`. */
+  async function startWhenSafe<T>(node: string, start: () => Promise<T>): Promise<T> {
     const signal = AbortSignal.timeout(ROWS_WITHIN_MS)
     while (isAnyStartingAcross(node) && !signal.aborted) await pause(POLL_EVERY_MS, signal)
     const started = start()
     const entry = { node }
     starting.add(entry)
     void started
-      .then(() => untilRows(node))
+      .then(() => waitForLinkRules(node))
       .catch(() => {})
       .then(() => starting.delete(entry))
     return await started
@@ -90,6 +93,6 @@ export function withLostRowsCovered(act: ActOnNodes, session: LiveRun): ActOnNod
       if (restarts || action === 'kill' || action === 'halt') await recordCounters(node)
       return await act(node, action, options)
     }
-    return restarts || action === 'revive' ? inTurn(node, countAndAct) : countAndAct()
+    return restarts || action === 'revive' ? startWhenSafe(node, countAndAct) : countAndAct()
   }
 }

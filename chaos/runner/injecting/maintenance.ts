@@ -28,6 +28,10 @@ export function maintenanceActuator(
   const known = (): CommandRun | undefined => commandRunOf(record, window.fault)
   const restarted = new Set<string>()
 
+  /**
+   * Polls the node until it reports the end of its maintenance. After the time limit, it returns a report that names
+   * the problem.
+   */
   async function awaitReport(
     node: string,
   ): Promise<Omit<MaintenanceReport, 'startedAt'> & Pick<CommandRun, 'startedAt'>> {

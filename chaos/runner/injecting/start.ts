@@ -136,7 +136,7 @@ async function waitForCause(
   )
   const waitForEvent = (): Promise<Cause | undefined> => {
     if (heightIn)
-      return firstEvent(session, end, ({ node, event: report }) => {
+      return findFirstEvent(session, end, ({ node, event: report }) => {
         const watchedNode = watched.get(node)
         if (!watchedNode || report.at < since || (recurs && report.at < now() - STALE_MS)) return undefined
         if (report.kind === 'failpoint' && report.id !== failpoint.id) return undefined
@@ -166,7 +166,7 @@ async function waitForCause(
  * Returns the first result of `find` for the events so far and those that come; undefined at the deadline or after
  * an abort.
  */
-async function firstEvent<T>(
+async function findFirstEvent<T>(
   { recorder, now }: Session,
   { deadline, signal }: WaitEnd,
   find: (event: RecordedEvent) => T | undefined,
@@ -224,7 +224,7 @@ function restartedFrom({ compiled, record }: Session, { fault: { when } }: Compi
 }
 
 /**
- * Waits for a new process that first answers after `from`. A process that is slow to start may be older than that. The
+ * Waits until a watched node answers with a new process, which is one that had not answered by the time `from`. The
  * first process of a node that joins late is no restart.
  */
 function firstRestart(
@@ -250,6 +250,10 @@ function firstRestart(
   )
 }
 
+/**
+ * Resolves with true once the chain has reached the height or all targets have halted there, and otherwise with
+ * undefined at the deadline.
+ */
 async function reachHeight(session: Session, compiled: CompiledFault, height: number, { deadline, signal }: WaitEnd) {
   const { sampler, recorder } = session
   const { fault, targets } = compiled
@@ -301,7 +305,7 @@ async function nextProposer(
    */
   let leastDelayMs = Number.POSITIVE_INFINITY
   const deadline = now() + withinMs
-  const turn = firstEvent(session, { deadline, signal }, ({ event }) => {
+  const turn = findFirstEvent(session, { deadline, signal }, ({ event }) => {
     if (event.kind === 'block' && event.nextProposer !== undefined && !isSynced(event)) {
       leastDelayMs = Math.min(leastDelayMs, event.delayMs)
       if (event.height > highest) newest = { ...event, nextProposer: event.nextProposer }

@@ -26,10 +26,10 @@ export class SyncWatch {
    */
   readonly #requests = new Map<string, Promise<void>>()
   /** Holds the last lease of each node, if the node has accepted it. */
-  readonly #taken = new Map<string, { readonly at: number; readonly lossesLeft: number }>()
+  readonly #accepted = new Map<string, { readonly at: number; readonly lossesLeft: number }>()
   readonly #refused = new Set<string>()
   readonly #ended = new AbortController()
-  #keeping: Promise<void> | undefined
+  #renewing: Promise<void> | undefined
 
   constructor(session: Session) {
     this.#session = session
@@ -40,14 +40,15 @@ export class SyncWatch {
    * Resolves when each target has answered, or has had its time. Does nothing in an experiment without a power loss.
    */
   async start(): Promise<void> {
-    if (this.#session.compiled.some(({ traits }) => traits.loses === 'unsynced-writes')) this.#keeping ??= this.#keep()
+    if (this.#session.compiled.some(({ traits }) => traits.loses === 'unsynced-writes'))
+      this.#renewing ??= this.#renewUntilEnd()
     await Promise.all(this.#requests.values())
   }
 
   /** Prepares a fault that a script has just added. Resolves with true when it had to wait. */
   async prepare(fault: CompiledFault): Promise<boolean> {
     if (this.#dueFor(fault).length === 0) return false
-    if (this.#keeping) this.#renewAll()
+    if (this.#renewing) this.#renewAll()
     else void this.start()
     await pause(SCRIPTED_WATCH_MS, this.#session.signal)
     return true
@@ -97,12 +98,15 @@ export class SyncWatch {
     )
   }
 
-  async #keep(): Promise<void> {
+  /**
+   * Renews each node's lease when it is getting old or its number of power losses has changed, until `end` is called.
+   */
+  async #renewUntilEnd(): Promise<void> {
     const { signal } = this.#ended
     this.#session.renewals.set(NAME, async node => this.#renew(node, this.#due().get(node)?.length ?? 0))
     for (; !signal.aborted; await pause(RENEW_MS, signal))
       for (const [node, { length }] of this.#due()) {
-        const taken = this.#taken.get(node)
+        const taken = this.#accepted.get(node)
         if (taken?.lossesLeft !== length || this.#session.now() - taken.at > WATCH_LEASE_MS / 4)
           this.#renew(node, length)
       }
@@ -112,6 +116,9 @@ export class SyncWatch {
     for (const [node, losses] of this.#due()) this.#renew(node, losses.length)
   }
 
+  /**
+   * Sends the node a new lease for the watch, unless it has no power loss left. A refusal is noted once for each node.
+   */
   #renew(node: string, lossesLeft: number): void {
     if (lossesLeft === 0) return
     const { target, now, recorder, compiled } = this.#session
@@ -122,9 +129,9 @@ export class SyncWatch {
     )
     const endsAt = Math.ceil(now() + WATCH_LEASE_MS + Math.min(stoppedMs, MAX_STOPPED_MS))
     const lease = { kind: 'powerLoss', id: this.#id, endsAt, isLast: lossesLeft === 1 } as const
-    this.#taken.delete(node)
+    this.#accepted.delete(node)
     const request = target.machines.put(node, lease, { signal: this.#ended.signal, timeoutMs: RENEW_MS }).then(
-      () => void this.#taken.set(node, { at: now(), lossesLeft }),
+      () => void this.#accepted.set(node, { at: now(), lossesLeft }),
       error => {
         if (!(error instanceof NodeRefused) || error.status >= 500 || this.#refused.has(node)) return
         this.#refused.add(node)

@@ -21,7 +21,7 @@ const USAGE_TIMEOUT_MS = 10_000
 /** The record keeps at most this many samples with all gauges, because each has some kilobytes. */
 const MAX_GAUGE_SAMPLES = 1_000
 const LOAD_LEASE = { lastsMs: 10_000, renewalMs: 2_000 }
-/** The record lacks at most this much of the beginning of a stall. */
+/** A timer of this length detects stalls, so the record lacks at most this much of the beginning of one. */
 const STALL_TICK_MS = 100
 
 /** Computing the workload's figures takes longer as the run goes on, so a long run publishes them less often. */

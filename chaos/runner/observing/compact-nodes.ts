@@ -1,6 +1,9 @@
 // The runner's side of the compact forms of statuses and link rules (api/observing/compact.ts), which it uses for nodes
 // on a real network. A node that does not know a compact form answers in the plain one, or refuses the request and then
 // gets the plain one.
+//
+// A compact status has digests in place of its long lists, such as the validators, and each list is fetched once for
+// all nodes. A compact link rule is compressed.
 
 import type { LinkClass, LinkRow } from '../../../api/control/link.ts'
 import {
@@ -60,11 +63,12 @@ export class CompactReaders {
   forNode(statusUrl: () => string): Pick<NodeEndpoint, 'request' | 'checkStatus'> {
     return {
       request: requestCompact,
-      checkStatus: (value, options) => this.#completed(value as Unchecked, statusUrl(), options),
+      checkStatus: (value, options) => this.#expandStatus(value as Unchecked, statusUrl(), options),
     }
   }
 
-  async #completed(value: Unchecked, base: string, options: NodeCallOptions): Promise<NodeStatus> {
+  /** Checks a status, and replaces each digest in it with the list that it stands for. */
+  async #expandStatus(value: Unchecked, base: string, options: NodeCallOptions): Promise<NodeStatus> {
     const members = value?.validators?.members
     const missing = value?.consensus?.missing
     const status = checkedNodeStatus({
@@ -76,7 +80,7 @@ export class CompactReaders {
     dropOldest(this.#hashes, MAX_KEPT_HASHES)
     const answeredAt = performance.now()
     const named = async (name: ListName, digest: unknown) =>
-      typeof digest === 'string' && { [name]: await this.#list(name, digest, base, options) }
+      typeof digest === 'string' && { [name]: await this.#fetchList(name, digest, base, options) }
     const [ofValidators, ofConsensus] = await Promise.all([named('members', members), named('missing', missing)])
     // The status has become older while its lists were read.
     const waitedMs = Math.floor(performance.now() - answeredAt)
@@ -93,7 +97,8 @@ export class CompactReaders {
     }
   }
 
-  async #list(name: ListName, digest: string, base: string, options: NodeCallOptions): Promise<unknown> {
+  /** Returns the list with this digest from the cache, or else requests it from the node at `base`. */
+  async #fetchList(name: ListName, digest: string, base: string, options: NodeCallOptions): Promise<unknown> {
     const key = `${name} ${digest}`
     const shared = this.#lists.get(key)
     const known = shared && (await within(SHARED_WAIT * (options.timeoutMs ?? CALL_TIMEOUT_MS), shared))

@@ -1,4 +1,6 @@
-// Reads old blocks before and after the faults, so that the judge can see whether a node now tells another history.
+// Reads old blocks before and after the faults, so that the judge can see whether a node now serves other blocks than
+// before. A *reading* is what one node has served: a few *pages* of consecutive blocks.
+
 import { createHash } from 'node:crypto'
 import { pause } from '../../../foundation/async/pause.ts'
 import {

@@ -1,4 +1,5 @@
-// Requests the status of every node in rounds, until it is stopped.
+// Requests the status of every node again and again, until it is stopped. A *round* is one such request to all nodes.
+// The recorder stores the rounds, and the rest of the runner waits for conditions on them with `until`.
 
 import { pause } from '../../../foundation/async/pause.ts'
 import { eraReader, type ValidatorEra } from '../../history/chain/validator-eras.ts'
@@ -54,6 +55,7 @@ export class Sampler {
     return this.#erasIn(this.rounds)
   }
 
+  /** Returns the timeout of a request to a node that is expected to answer. */
   get #patienceMs(): number {
     const { windows, phases } = this.#recorder.record
     const isInFault = phases.at(-1)?.phase === 'inject' && windows.some(({ endedAt }) => endedAt === null)
@@ -98,6 +100,7 @@ export class Sampler {
     }
   }
 
+  /** Takes one round after the other, and calls `onRound` with each, until `stop` is called. */
   async #run(onRound: (round: RunRound) => void): Promise<void> {
     const { signal } = this.#stop
     while (!signal.aborted) {
@@ -130,6 +133,7 @@ export class Sampler {
     )
   }
 
+  /** Lets all calls of `until` test their conditions again. */
   #wake(): void {
     const waiting = this.#waiting
     this.#waiting = []

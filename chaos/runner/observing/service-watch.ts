@@ -1,6 +1,9 @@
 // Observes the services of a run. Their processes are sampled like those of nodes, into a part of the record of their
 // own. Their data is compared only before and after the faults, because those requests would count as traffic of
 // their links.
+//
+// A *service* is a program beside the chain, such as an indexer. A *reading* asks it how far it has got, and compares
+// its data with those of a node.
 
 import type { ServiceReading } from '../../../api/testnet/service.ts'
 import { pause } from '../../../foundation/async/pause.ts'
@@ -44,7 +47,7 @@ export class ServiceWatch {
     return this.#services.length === 0
   }
 
-  /** Resolves when the signal has aborted. */
+  /** Samples the services, collects their events and takes their readings, until the signal aborts. */
   async watch(signal: AbortSignal): Promise<void> {
     if (this.isEmpty) return
     const session = this.#session
@@ -116,6 +119,7 @@ export class ServiceWatch {
     }
   }
 
+  /** Records readings of the service at intervals, from the end of the faults until `stop` is called. */
   async #readAfterFaults(service: RunService): Promise<void> {
     const session = this.#session
     const { signal } = this.#stopped
@@ -150,4 +154,5 @@ export class ServiceWatch {
 
 const firstNodeOf = ({ name, uses }: RunService): string => required(uses[0], 'the first node of service', name)
 
+/** Returns whether the Testnet says how to read the service's progress or to compare its data. */
 const isRead = ({ hasProgress, hasCompare }: RunService): boolean => hasProgress || hasCompare

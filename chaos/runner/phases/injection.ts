@@ -45,6 +45,7 @@ export async function injectFaults(session: Session, endsBy = Number.POSITIVE_IN
 const endsInTime = ({ testnet }: Session, faults: readonly CompiledFault[], endsBy: number): boolean =>
   endOf(faults) - laterStageOf(faults).atMs + ENDING_BLOCKS * testnet.blockIntervalMs <= endsBy - Date.now() - ENDING_MS
 
+/** Runs the faults of one stage side by side, each after the one that it waits for. Resolves when all are over. */
 async function injectStage(session: Session, faults: readonly CompiledFault[], startedAt: number): Promise<void> {
   const runs = new Map<string, Promise<void>>()
   // A stage that sends transactions ends as soon as the run has failed, because further transactions would only bury
@@ -97,6 +98,7 @@ export async function injectFault(
   }
 }
 
+/** Opens the window of a fault that is due, which is its part of the record, and runs the fault to its end. */
 async function injectNow(
   session: Session,
   planned: CompiledFault,

@@ -61,7 +61,7 @@ export async function preflight(session: Session, gaps: readonly string[]): Prom
   })
   const deadline = now() + Math.max(STARTING_MS, session.target.startsWithinMs ?? 0)
   for (;;) {
-    const { problems, awaited, mayPass } = await inspect(session, gaps)
+    const { problems, awaited, mayPass } = await inspectNodes(session, gaps)
     if (problems.length === 0 || signal.aborted) return
     if (!mayPass || now() >= deadline) throw new PreflightFailed(problems.sort())
     session.waitUntil(deadline, `${listed(awaited)} to answer`)
@@ -95,7 +95,8 @@ interface Inspection {
   readonly mayPass: boolean
 }
 
-async function inspect(session: Session, gaps: readonly string[]): Promise<Inspection> {
+/** Asks each node and service once, ends the leftovers of an earlier run there, and returns all problems. */
+async function inspectNodes(session: Session, gaps: readonly string[]): Promise<Inspection> {
   const { testnet, processClients: clients, compiled, experiment, target, signal, now } = session
   const problems = [...gaps]
   const ours = new Set(

@@ -1,4 +1,7 @@
 // The phases after the faults: observes the network until the judge has the evidence that it needs.
+//
+// A *look* is one evaluation of the record so far by the judge. A finding is *open* while the record cannot decide it
+// yet. This file also has the wait for the heal between two stages.
 
 import { pause } from '../../../foundation/async/pause.ts'
 import { required } from '../../../foundation/required.ts'
@@ -20,8 +23,7 @@ import type { OwnWorkload } from '../user-commands/own-workload.ts'
 /** Rounds are shorter while the network heals, to measure the time until all nodes have one head. */
 const HEAL_SAMPLE_MS = 250
 /**
- * A look is one evaluation of the record by the judge. It looks at a healed network after this many rounds, and half as
- * often at one that has not healed.
+ * The judge looks at a healed network after this many rounds of samples, and half as often at one that has not healed.
  */
 const ROUNDS_PER_LOOK = 2
 /**

@@ -69,6 +69,7 @@ export async function injectScript(
   const steps = new Map<string, Step>()
   const running: Promise<void>[] = []
   let limits: Limit[] | undefined
+  /** Rewrites the experiment in each chain's record to the faults so far. */
   const revise = (): void => {
     const { experiments, bridges } = script.resolve([...steps.values()].map(({ spec }) => spec))
     const testnets = sessions.map(({ testnet }) => testnet)
@@ -81,6 +82,7 @@ export async function injectScript(
   const compiledOf = (name: string) =>
     required(sessions.map(session => ownFault(session, name)).find(Boolean), 'compiled fault', name)
 
+  /** Runs one fault of the script, and records its real start and duration. Aborts the run if the fault fails. */
   async function play(written: FaultSpec): Promise<void> {
     const { name } = written
     const forbidden = script.whyForbidden?.(written)

@@ -166,6 +166,7 @@ function slotMsOf(session: Session, measured: MeasuredInterval): number | undefi
   return slotMs && !isFarFrom(measured, slotMs) ? slotMs : undefined
 }
 
+/** Returns whether every node has a final block that is not too far below its head. */
 function isFinalizing(round: RunRound, testnet: TestnetFacts): boolean {
   const isUnknown = testnet.finality === 'reported' && testnet.finalityDistance === undefined
   return round.views.every(view => {
@@ -212,6 +213,7 @@ function whyApart({ sampler, record }: Session): string | undefined {
   return undefined
 }
 
+/** Returns the most specific reason why the steady state was not reached. */
 function whyUnsteady(session: Session): string {
   const { experiment, testnet, sampler } = session
   const { withinMs, finalizing } = experiment.steadyState

@@ -43,6 +43,7 @@ function reorgsByNode({ events, faults }: RunHistory): NodeReorgs[] {
   return [...nodes.values()].sort((a, b) => b.deepest - a.deepest)
 }
 
+/** Shows the deepest reorg of each node since the first fault, beside the experiment's limit. */
 export function ReorgFigure({ history }: { history: RunHistory }) {
   const { experiment } = history.record
   const limit = findLimit(experiment, 'reorgDepth', 'recovery')?.atMost

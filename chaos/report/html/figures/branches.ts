@@ -1,4 +1,5 @@
-// Finds the branches of a recorded run. They get the same names that the live screens gave them.
+// Finds the branches of the chain in a recorded run, and which node followed which over time. The charts of the HTML
+// report draw them, under the same names that the live screens gave them.
 
 import type { RunHistory } from '../../../history/history.ts'
 import { type BranchHistory, branchHistory } from '../../../model/chain/branch-history.ts'

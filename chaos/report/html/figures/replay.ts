@@ -101,6 +101,7 @@ function bySide(nodes: readonly RunNode[], sides: FaultWindow['sides']) {
     .map(({ name, side }) => ({ name, region: side > 0 ? `side ${side}` : 'on no side' }))
 }
 
+/** Returns which node was on which branch at this time, with the caption for that step of the slider. */
 function momentAt(at: number, { history, branches: { runs, samples, fates }, axis }: ReplayProps): Moment {
   const members = new Map<BranchFate | null, string[]>()
   for (const [node, runsOfNode] of runs) {

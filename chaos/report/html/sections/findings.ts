@@ -54,7 +54,7 @@ function KnownBugRow({ find: { id, symptom, versions, issue, evidence } }: { fin
   )
 }
 
-const looks: Readonly<Record<FindingOutcome, readonly [tone: string, mark: string]>> = {
+const outcomeStyles: Readonly<Record<FindingOutcome, readonly [tone: string, mark: string]>> = {
   passed: ['good', '✔'],
   failed: ['bad', '✘'],
   unknown: ['open', '○'],
@@ -63,7 +63,7 @@ const looks: Readonly<Record<FindingOutcome, readonly [tone: string, mark: strin
 function FindingRow({ finding, idPrefix }: { finding: Finding; idPrefix: string }) {
   const { id, title, value, limit } = finding
   const outcome = findingOutcome(finding)
-  const [tone, mark] = looks[outcome]
+  const [tone, mark] = outcomeStyles[outcome]
   return h(
     'div',
     { class: 'finding', id: `${idPrefix}finding-${id}` },

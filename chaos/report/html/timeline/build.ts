@@ -1,5 +1,7 @@
-// Chooses what the timeline of a report holds: the entries that fit into the file, the row at which it opens, an
-// excerpt for paper, and the new kinds of log lines that link to it.
+// Chooses what the timeline of an HTML report holds: the entries that fit into the file, an excerpt for paper, and the
+// new kinds of log lines that link to it. The *opening* is the row that the timeline shows first. A *landmark* is an
+// entry about a fault, a finding or a process. A kind of log line is *new* if no client had written it before the first
+// fault.
 
 import type { LogLine } from '../../../../api/observing/log-line.ts'
 import type { Verdict } from '../../../../api/results/verdict.ts'
@@ -159,6 +161,7 @@ function entriesAround(
   return entries.slice(from, to)
 }
 
+/** Returns the few entries around this time that a printed report shows. */
 function excerptOf(entries: readonly RunEntry[], at: number): RunEntry[] {
   const checked = entries.filter(({ kind }) => !UNCHECKED_GROUPS.includes(groupOfKind(kind)))
   const { landmarks = [], others = [] } = Object.groupBy(checked, ({ kind }) =>
