@@ -83,6 +83,7 @@ export function lineRunner(place: Place, words: readonly string[]): (line: strin
   let answer = Promise.withResolvers<string>()
   const inTurn = pLimit(1)
 
+  /** Starts the command. Its next line of output resolves `answer`, and its end rejects it. */
   function launch(): ReturnType<typeof start> {
     const started = start(place, words, () => {
       const { text } = started.command.stdout
@@ -97,6 +98,7 @@ export function lineRunner(place: Place, words: readonly string[]): (line: strin
     return started
   }
 
+  /** Writes one line, and waits for the line that answers it. After any error the command is closed. */
   async function ask(line: string): Promise<string> {
     const ms = running ? QUERY_WITHIN_MS : FIRST_ANSWER_WITHIN_MS
     answer = Promise.withResolvers()

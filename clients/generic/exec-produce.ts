@@ -1,4 +1,5 @@
-// Makes a block through `exec.produce`, a command or a request.
+// Asks a client that makes no blocks by itself to make one, through the command or the request in the Testnet's
+// `exec.produce`.
 
 import type { ProduceRequest } from '../../api/client/client-api.ts'
 import { fill } from '../../api/client/placeholders.ts'
@@ -29,7 +30,10 @@ export function execProduce(parts: ChainApiParts): Produce {
  */
 const hashIn = (value: unknown): string | undefined => hashSchema.safeParse([value].flat().at(-1)).data
 
-/** The mark has the form that clients/bitcoin/preset/blocks.ts reads in a coinbase. */
+/**
+ * Returns the values of `{height}` and `{mark}`. A *mark* is the producer's key followed by the time, in the hex form
+ * that clients/bitcoin/preset/blocks.ts reads in a coinbase.
+ */
 const variablesOf = ({ height, producer, madeAt }: Parameters<Produce>[0]) => ({
   height,
   mark: `${producer}${madeAt.toString(16).padStart(16, '0')}`,

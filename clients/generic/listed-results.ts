@@ -1,4 +1,5 @@
-// Keeps the results of recent blocks, for a client whose answers list the transactions (docs/guides/own-client.md).
+// Caches recent blocks with their transactions, for a client that is read through a user's command or mapping
+// (docs/guides/own-client.md). The workload looks for its own transactions in these *results*.
 import pLimit from 'p-limit'
 import type { BlockRef } from '../../api/observing/observation.ts'
 import type { BlockResults } from '../../api/workload/operations.ts'
@@ -25,6 +26,7 @@ export class ListedResults {
     this.#ask = ask
   }
 
+  /** Stores the blocks of an answer, and drops the oldest ones beyond the limits. */
   add(blocks: readonly ListedBlock[]): void {
     for (const block of blocks) {
       this.#known.delete(block.hash)

@@ -56,6 +56,7 @@ const ZONE = /:\d\d(\.\d+)?\s*(Z|[+-]\d)|\s[+-]\d{4}\b|\b(GMT|UTC?|[ECMP][SD]T)\
 const parseDate = (date: string): number =>
   Date.parse(ZONE.test(date) ? date : `${date}${/\dT\d/i.test(date) ? 'Z' : ' UTC'}`)
 
+/** Reads a date, or a time since the epoch in any unit from seconds to nanoseconds, as milliseconds. */
 function millisecondsOf(value: unknown): number | undefined {
   let ms = numberOf(value) ?? (typeof value === 'string' ? parseDate(value) : Number.NaN)
   if (!Number.isFinite(ms)) return undefined
@@ -64,6 +65,7 @@ function millisecondsOf(value: unknown): number | undefined {
   return ms >= LEAST_TIME_MS ? Math.floor(ms) : undefined
 }
 
+/** Reads a height, or an object with `height` and `hash`. */
 function refOf(value: unknown): Ref | undefined {
   const given = objectOf(value)
   const height = wholeNumberOf(given ? given.height : value)
@@ -151,6 +153,7 @@ export function mappedSource(client: ApiClient): AnswerSource {
     return readMappedField(name, evaluation, value, isRequired)
   }
 
+  /** Sends the request `api.head`, and returns the fields that the file maps from its answer. */
   async function readHead(): Promise<Ref & { readonly finalized?: Ref }> {
     const { value: input, date } = await requests.send('api.head', required(api.head, '`api.head`'))
     const texts = { height: 'height', ...api.head }
@@ -164,6 +167,7 @@ export function mappedSource(client: ApiClient): AnswerSource {
     return head as unknown as Ref
   }
 
+  /** Evaluates one field of a block. Returns undefined if the field has no expression. */
   const blockField = (name: (typeof blockFieldNames)[number], input: unknown, variables: Variables) => {
     const text = { ...blockFields, ...mapping }[name]
     const isRequired = ['height', 'hash', 'parent'].includes(name)

@@ -1,5 +1,5 @@
-// The parts of a wallet that the file describes: `exec.submit`, `exec.lookup` and
-// `exec.read` (docs/guides/workload.md).
+// Builds the *wallet*, through which the workload sends and finds transactions and reads keys, from what the Testnet
+// describes in `exec.submit`, `exec.lookup` and `exec.read` (docs/guides/workload.md).
 
 import type { LookupRequest, ReadRequest } from '../../api/client/client-api.ts'
 import { type QueryResult, unknownAfter } from '../../api/workload/operations.ts'
@@ -97,6 +97,7 @@ async function ask(
   }
 }
 
+/** Sends `exec.lookup`, and returns whether the node has the transaction in a block, in its pool or nowhere. */
 async function findTransaction(requests: ApiRequests, request: LookupRequest, id: string): Promise<QueryResult> {
   const answered = { kind: 'lookup', outcome: 'ok', id } as const
   const answer = await ask(requests, 'lookup', request, { id })
@@ -113,6 +114,7 @@ async function findTransaction(requests: ApiRequests, request: LookupRequest, id
   return { ...answered, found: 'block', height, block, ...(typeof failed === 'boolean' && { succeeded: !failed }) }
 }
 
+/** Sends `exec.read`, and returns the value of the key, which is null if the key is absent. */
 async function readKey(requests: ApiRequests, request: ReadRequest, key: string): Promise<QueryResult> {
   const answered = { kind: 'read', outcome: 'ok', key } as const
   const answer = await ask(requests, 'read', request, { key })

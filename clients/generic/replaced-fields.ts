@@ -43,6 +43,7 @@ export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainAp
     return values
   }
 
+  /** Returns the mapped fields of a block. Its `parent` is only a stand-in, which the schema demands. */
   async function readBlock({ height, hash }: BlockRef): Promise<ClientAnswer['blocks'][number]> {
     const blocks = [{ height, hash, parent: hash, ...(await read('block', { height, hash })) }]
     return required(parseAnswer({ height, hash, blocks }, SOURCE).blocks[0], 'the parsed block')
@@ -64,6 +65,7 @@ export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainAp
       },
     })
 
+  /** Returns a block of the standard reader with the fields that `api.block` maps. */
   const replaceIn = async (usual: ClientBlock) => replace(usual, fields.block(await readBlock(usual)), block)
 
   /** Returns the final block in the notation of the reader. A later request may have named one above the head. */

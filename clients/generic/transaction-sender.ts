@@ -63,6 +63,7 @@ function byCommand(parts: ChainApiParts, command: readonly string[]): Send {
   }
 }
 
+/** Returns a sender that makes an HTTP request, and reads the id or the refusal from its answer. */
 function byRequest({ config }: ChainApiParts, request: SubmitRequest): Send {
   const requests = new ApiRequests(config.client)
   const { id: idText = '$' } = request
@@ -76,7 +77,10 @@ function byRequest({ config }: ChainApiParts, request: SubmitRequest): Send {
     return id
   }
 
-  /** Returns the result for an answer that does not accept the transaction. `failure` describes an error. */
+  /**
+   * Returns the result of a send that was not accepted, or undefined if it was. `failure` is the text of the client's
+   * error, and is empty without one.
+   */
   async function readRefusal(
     { value: input, status, error }: Reply,
     failure = '',

@@ -1,4 +1,6 @@
-// Collects what one process of a client says about blocks, for as long as a runner asks for it (ADR 13).
+// Collects what one process of a client says about blocks, so that the runner can compare the answers of all nodes (ADR
+// 13). The answers come from a *survey*, which asks a fixed set of questions about one block, and from all other
+// JSON-RPC calls of Trellis. Each answer is split into named *parts*. Collecting stops when no runner asks any more.
 
 import { hash as digest, randomUUID } from 'node:crypto'
 import { statSync } from 'node:fs'
@@ -74,7 +76,7 @@ export class AnswerCollector {
   readonly onCall: CallListener = call => {
     if (Date.now() > this.#wantedUntil) return undefined
     const { api } = this.#parts
-    const moment = this.#moment()
+    const moment = this.#currentMoment()
     return result => {
       if (result === null || result === undefined) return
       try {
@@ -99,7 +101,7 @@ export class AnswerCollector {
       const questions = await this.#askAbout(height)
       if (questions) blocks.push({ height, questions })
     }
-    const result = { build: this.#build(), blocks, answers: this.#answers, omitted: this.#omitted }
+    const result = { build: this.#buildName(), blocks, answers: this.#answers, omitted: this.#omitted }
     this.#answers = []
     this.#omitted = 0
     return result
@@ -127,7 +129,7 @@ export class AnswerCollector {
           return undefined
         }
       },
-      add: (kind, request, part) => this.#add(kind, () => request, part, { ...this.#moment(), open }),
+      add: (kind, request, part) => this.#add(kind, () => request, part, { ...this.#currentMoment(), open }),
     }
     const sources = this.#parts.api().surveys ?? []
     // A question that builds on an answer which is not standard is left out.
@@ -145,19 +147,21 @@ export class AnswerCollector {
   async #hashAt(height: number): Promise<string | undefined> {
     const { api, watch } = this.#parts
     if (height >= (watch().head?.height ?? 0)) return undefined
-    const final = this.#finalHashAt(height, this.#moment())
+    const final = this.#finalHashAt(height, this.#currentMoment())
     return final ?? (await servedBlocks(api(), height, height).catch(() => []))[0]?.hash
   }
 
+  /** Returns the hash at a height if that block is final and among the recent ones. */
   #finalHashAt(height: number, { finalHeight }: Moment): string | undefined {
     return height > finalHeight ? undefined : this.#parts.watch().recent.find(block => block.height === height)?.hash
   }
 
-  #moment(): Moment {
+  #currentMoment(): Moment {
     const { finalized, head } = this.#parts.watch()
     return { open: this.#open, finalHeight: finalized?.height ?? 0, headHeight: head?.height ?? 0 }
   }
 
+  /** Stores one part for the next response, unless its block is uncertain or the room for answers is used up. */
   #add(kind: string, request: () => string, part: ComparedPart, moment: Moment): void {
     const place = this.#placeOf(part, moment)
     if (!place) return
@@ -168,7 +172,7 @@ export class AnswerCollector {
     const json = isLarge ? JSON.stringify({ sha256: digest('sha256', whole) }) : whole
     // A digest is compared only within one build and kind of request, because it hides whether a difference is only one
     // of notation.
-    const named = isLarge ? `${part.name}, as ${this.#build()} gives it for ${kind}` : part.name
+    const named = isLarge ? `${part.name}, as ${this.#buildName()} gives it for ${kind}` : part.name
     const { open, ...subject } = place
     const answer = {
       name: named,
@@ -200,7 +204,7 @@ export class AnswerCollector {
    * Returns a name for the client's build. Builds may report the same version, so it includes the sizes of the program
    * and of its script.
    */
-  #build(): string {
+  #buildName(): string {
     const { client, watch } = this.#parts
     const [program = '', argument = ''] = client.command ?? []
     this.#programs ??= [program, SCRIPT.test(argument) ? argument : ''].flatMap(sizeOfFile).join('+')

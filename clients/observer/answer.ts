@@ -129,6 +129,7 @@ export function parseAnswer(json: unknown, source: string): ClientAnswer {
   return data
 }
 
+/** Turns an issue of the schema into an error that names the field, quotes its value, and says what to write. */
 function mistakeOf(issue: z.core.$ZodIssue, json: unknown, source: string): ContractError {
   const path = issue.path.map(part => (typeof part === 'number' ? part : String(part)))
   if (issue.code === 'unrecognized_keys') {

@@ -1,4 +1,6 @@
-// What a family of clients says about its API, so that whole answers can be compared (ADR 13).
+// The interface with which a family of clients lets Trellis compare whole answers between nodes (ADR 13). Its *survey*
+// sends the requests that users would send about a block, and splits the answers into *parts* that must be equal on all
+// nodes. answer-collector.ts runs it.
 
 import type { SurveyQuestion } from '../../api/observing/answers.ts'
 import type { BlockRef } from '../../api/observing/observation.ts'

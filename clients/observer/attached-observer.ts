@@ -26,12 +26,16 @@ export class AttachedObserver {
     void this.observer.start()
   }
 
-  /** Waits for the effect of a command that should have ended or paused the node. Returns false if it still answers. */
+  /**
+   * Waits for the effect of a command that should have ended the node (`hasEnded`) or paused it. Returns false if the
+   * node still answers.
+   */
   async confirmSilence(hasEnded: boolean): Promise<boolean> {
     // Meanwhile, its last answer must not look like a new one.
     if (!hasEnded) this.observer.watch.expire()
     // No later sample can disprove a restart, so one lost request must not count as an end.
-    const answers = async (): Promise<boolean> => (await this.#answers()) || (hasEnded && (await this.#answers()))
+    const answers = async (): Promise<boolean> =>
+      (await this.#isAnswering()) || (hasEnded && (await this.#isAnswering()))
     for (const deadline = Date.now() + SILENT_WITHIN_MS; await answers(); await pause(RETRY_MS))
       if (Date.now() >= deadline) return false
     if (hasEnded) this.beginAgain()
@@ -44,7 +48,7 @@ export class AttachedObserver {
     this.#lateness.stop()
   }
 
-  async #answers(): Promise<boolean> {
+  async #isAnswering(): Promise<boolean> {
     const head = this.observer.api.head().catch(() => undefined)
     return (await Promise.race([head, pause(ANSWERS_WITHIN_MS)])) !== undefined
   }

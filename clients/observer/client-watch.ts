@@ -101,6 +101,7 @@ type Peer = Omit<PeerStatus, 'name' | 'score' | 'latencyMs' | 'head'>
 /** `timestamp` is a true time, and `chainTime` the time of its production as the block states it. */
 type DatedBlock = ClientBlock & { readonly timestamp: number; readonly chainTime?: number | undefined }
 
+/** Returns the error for a *stray* block, which is not the child of the block that the client serves below it. */
 const strayError = ({ height, parent }: ClientBlock, below: BlockRef): ContractError =>
   new ContractError(
     `its block ${height} is not the child of its block ${below.height}: its \`parent\` is ${parent}, not ${below.hash}`,
@@ -182,7 +183,7 @@ export class ClientWatch {
   async start(): Promise<void> {
     const { signal } = this.#ended
     this.#startedAt = this.#parts.now()
-    void this.#run()
+    void this.#pollUntilStopped()
     await this.#parts.api.start(() => this.pollNow(), signal)
     for (let ms = 0; ms < FIRST_ANSWER_MS && !this.startedWith && !signal.aborted; ms += FIRST_POLL_EVERY_MS) {
       this.pollNow()
@@ -293,7 +294,8 @@ export class ClientWatch {
     return required(this.#startedAt, 'the time of the start')
   }
 
-  async #run(): Promise<void> {
+  /** Runs one poll after another, records their errors, and waits in between unless `pollNow` was called. */
+  async #pollUntilStopped(): Promise<void> {
     const { signal } = this.#ended
     while (!signal.aborted) {
       this.#isDue = false
@@ -340,6 +342,9 @@ export class ClientWatch {
     if (this.hasAnswered && this.#failedPolls < MAX_FAILED_POLLS) this.#answeredAt = this.#parts.now()
   }
 
+  /**
+   * Reads the head, any new blocks, the peers and the mempool once. Throws if a request fails or the chain is wrong.
+   */
   async #poll(): Promise<void> {
     const { api, now } = this.#parts
     const askedAt = now()
@@ -365,7 +370,7 @@ export class ClientWatch {
     const hasOnlyCounted = !head && height >= (this.head?.height ?? 1)
     if (!hasOnlyCounted && (kept?.height ?? 0) < (this.finalized?.height ?? 0)) this.finalized = kept
     const isNew = hash !== undefined && hash !== this.head?.hash
-    if (isNew) await this.#follow(height)
+    if (isNew) await this.#followHead(height)
     // A client that catches up may prune these blocks before they are read. It must not be shown at its genesis.
     if (isNew && !this.head) throw new Error(`it serves no block up to its head at height ${height}`)
     // btcd shows such heads for a moment during a reorg. If it lasts, the blocks above must not be shown as its chain.
@@ -396,11 +401,12 @@ export class ClientWatch {
     this.#parts.observer.finalized(block)
   }
 
-  async #follow(height: number): Promise<void> {
+  /** Reads and reports the blocks up to the client's new head at `height`, which may be on another branch. */
+  async #followHead(height: number): Promise<void> {
     const last = this.head
     if (last && height <= last.height) return this.#followReorg(height)
     const oldest = height - (last ? KEPT_BLOCKS : LISTED_BLOCKS) + 1
-    for await (const blocks of this.#read(Math.max(oldest, (last?.height ?? 0) + 1), height)) {
+    for await (const blocks of this.#readBlocks(Math.max(oldest, (last?.height ?? 0) + 1), height)) {
       const first = firstOf(blocks)
       const { head } = this
       if (head && first.parent !== head.hash) {
@@ -409,7 +415,7 @@ export class ClientWatch {
           first.height - 1 === head.height || (this.#parts.api.maySkipHeights && (await this.#isReverted(head, height)))
         if (isReorg) return this.#followReorg(height)
       }
-      this.#report(blocks)
+      this.#extendChain(blocks)
     }
   }
 
@@ -417,10 +423,10 @@ export class ClientWatch {
    * Yields the blocks of the main chain, lowest first, in batches that are not empty. They begin above those that the
    * client has pruned.
    */
-  async *#read(from: number, to: number): AsyncGenerator<readonly ClientBlock[]> {
+  async *#readBlocks(from: number, to: number): AsyncGenerator<readonly ClientBlock[]> {
     let hasSearched = false
     for (let next = from, due = from; next <= to && !this.#ended.signal.aborted; ) {
-      const blocks = await this.#batch(next, to)
+      const blocks = await this.#readBatch(next, to)
       if (blocks.length === 0) {
         // A client that prunes its oldest block during each search would escape every search, so the second miss skips
         // half of the range.
@@ -446,7 +452,7 @@ export class ClientWatch {
   }
 
   /** Returns the first blocks of a range of heights. */
-  async #batch(from: number, to: number): Promise<readonly ClientBlock[]> {
+  async #readBatch(from: number, to: number): Promise<readonly ClientBlock[]> {
     const { api } = this.#parts
     const blocks = await api.blocks(from, api.maySkipHeights ? to : Math.min(to, from + BLOCKS_AT_ONCE - 1))
     this.#noteAnswer()
@@ -458,14 +464,16 @@ export class ClientWatch {
 
   /** Returns the hash at a height, or undefined if the client serves no block there. */
   async #hashAt(height: number): Promise<string | undefined> {
-    return (await this.#batch(height, height))[0]?.hash
+    return (await this.#readBatch(height, height))[0]?.hash
   }
 
   /** Returns the block at a height. If the chain may skip heights, it otherwise returns the next block up to `to`. */
   async #firstFrom(height: number, to: number): Promise<ClientBlock | undefined> {
     // The height is tried alone first, because it usually has a block, and a range may cost a request for each height.
-    const [block] = await this.#batch(height, height)
-    return block ?? (this.#parts.api.maySkipHeights && to > height ? (await this.#batch(height + 1, to))[0] : undefined)
+    const [block] = await this.#readBatch(height, height)
+    return (
+      block ?? (this.#parts.api.maySkipHeights && to > height ? (await this.#readBatch(height + 1, to))[0] : undefined)
+    )
   }
 
   /**
@@ -487,7 +495,9 @@ export class ClientWatch {
     const reverted = await this.#findReverted(height)
     const kept = this.#chain[reverted.length]
     const from = kept ? kept.height + 1 : lastOf(reverted).height
-    const batches = await Array.fromAsync(this.#read(from, Math.min(height, this.#knownHead.height + KEPT_BLOCKS)))
+    const batches = await Array.fromAsync(
+      this.#readBlocks(from, Math.min(height, this.#knownHead.height + KEPT_BLOCKS)),
+    )
     const branch = batches.flat()
     const first = branch[0]
     const newest = branch.at(-1)
@@ -498,7 +508,7 @@ export class ClientWatch {
       if ((await this.#hashAt(kept.height)) !== undefined) throw strayError(first, kept)
       // The client has pruned the block at which the branches part. The judge finds the depth from the blocks of other
       // nodes.
-      this.#report(branch)
+      this.#extendChain(branch)
     } else {
       const returned = (await this.#transactionsOf(reverted)).difference(await this.#transactionsOf(branch))
       this.#chain = this.#chain.slice(reverted.length)
@@ -510,7 +520,7 @@ export class ClientWatch {
         returned.size,
       )
     }
-    if (newest.height < height) await this.#follow(height)
+    if (newest.height < height) await this.#followHead(height)
   }
 
   /**
@@ -526,6 +536,7 @@ export class ClientWatch {
     return this.#chain.slice(0, depth)
   }
 
+  /** Returns the ids of the transactions in these blocks, as far as the client still serves them. */
   async #transactionsOf(blocks: readonly ClientBlock[]): Promise<Set<string>> {
     const ids = new Set<string>()
     for (const block of blocks.filter(({ transactionCount }) => transactionCount > 0)) {
@@ -537,7 +548,8 @@ export class ClientWatch {
     return ids
   }
 
-  #report(blocks: readonly ClientBlock[]): void {
+  /** Adds the blocks, and reports the last one as the new head, without a reorg. */
+  #extendChain(blocks: readonly ClientBlock[]): void {
     this.#addBlocks(blocks)
     const newest = this.#knownHead
     this.#parts.observer.head(
@@ -593,6 +605,7 @@ export class ClientWatch {
       : UNSEEN
   }
 
+  /** Stores the new list of peers, and reports those that have connected or disconnected since the last one. */
   #comparePeers(found: Awaited<ReturnType<ChainApi['peers']>>): void {
     const { observer, nameOf, now } = this.#parts
     const before = this.#peers ?? new Map<string, Peer>()

@@ -1,4 +1,5 @@
-// Shortens the fields of an executed block to a bounded size.
+// Shortens the values with which a reader describes the execution of a block, such as gas and events, so that the
+// record of a disagreement between nodes stays small.
 
 import { hash } from 'node:crypto'
 import { type ExecutedFields, MAX_FIELD_CHARS } from '../../api/observing/executed-block.ts'
@@ -14,5 +15,6 @@ function shortened(text: string): string {
 
 export type NamedValue = readonly [name: string, value: string]
 
+/** Returns the values by their names, each at most MAX_FIELD_CHARS long. */
 export const executedFields = (values: readonly NamedValue[]): ExecutedFields =>
   Object.fromEntries(values.map(([name, value]) => [shortened(name), shortened(value)]))

@@ -71,7 +71,7 @@ export class NodeObserver {
       parts.metrics ?? createSharedMetrics({ testnet: config.testnet, node: config.name, group: config.group })
     this.reporter = new Observer({ log, metrics: this.metrics, now: Date.now })
     this.view = new ClientView({ config, lagMs, reading: () => this.#reading, nameOf: peer => this.#nameOf(peer) })
-    this.metrics.onScrape(() => this.#measure())
+    this.metrics.onScrape(() => this.#updateMetrics())
   }
 
   get events(): Events {
@@ -157,6 +157,7 @@ export class NodeObserver {
     return this.#current
   }
 
+  /** Creates the API, the watch and the other objects that read one start of the client. */
   #createReading(): Reading {
     const { config, log, createApi, node = { spawn: needsProcess }, restart = needsProcess } = this.#parts
     const { peerAt = () => undefined, connections = () => undefined, mayProduce = () => true } = this.#parts
@@ -196,6 +197,7 @@ export class NodeObserver {
     }
   }
 
+  /** Starts to send this node's share of `spec.load`, unless it has none or is already sending it. */
   #startLoad(): void {
     const { config, log } = this.#parts
     const { load } = config.client
@@ -214,12 +216,13 @@ export class NodeObserver {
     this.load.run(this.#stopped.signal).catch(error => log.error('the load has stopped', { error }))
   }
 
+  /** Returns the name of the node with this peer id, or an empty text if the testnet has none. */
   #nameOf(peer: string): string {
     const { nodes, config } = this.#parts
     return (nodes?.() ?? config.nodes).find(({ peerId }) => peerId === peer)?.name ?? ''
   }
 
-  #measure(): void {
+  #updateMetrics(): void {
     const { config } = this.#parts
     const { head, finalized, peers, pool, version } = this.watch
     const { metrics } = this

@@ -54,6 +54,7 @@ export class ClientProblem {
     )
   }
 
+  /** Returns the failure that the client has printed, unless a later block shows that it has recovered. */
   get #stillPrinted(): string | undefined {
     const printed = this.#printed
     // The earlier time counts, because with a clock that is ahead, a block has a later time than that at which it was

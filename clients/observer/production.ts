@@ -75,10 +75,11 @@ export class Production {
       const isRetry = this.#hasProduced ? this.problem !== undefined : this.#refusals !== undefined
       dueAt = Math.max(dueAt + (isRetry ? RETRY_MS : gapMs), performance.now())
       await pause(Math.max(0, dueAt - performance.now()), signal)
-      if (!signal.aborted) await this.#produce().catch(error => signal.aborted || this.#failed(error))
+      if (!signal.aborted) await this.#produce().catch(error => signal.aborted || this.#noteFailure(error))
     }
   }
 
+  /** Asks for one block on top of the head, unless the client does not answer or a fault forbids the block. */
   async #produce(): Promise<void> {
     const { api, schedule, mayProduce, onBlock } = this.#parts
     // The head is read anew, because with the head of the last poll a block could pass the limit of a `reorg` fault. If
@@ -105,7 +106,7 @@ export class Production {
     onBlock()
   }
 
-  #failed(error: Error): void {
+  #noteFailure(error: Error): void {
     const text = error instanceof ContractError ? error.message : `no block produced: ${error.message}`
     // Before its first block, a client may be slow or not ready for a long time.
     const counts = error instanceof ContractError || this.#hasProduced

@@ -7,6 +7,7 @@ type Block = Pick<ClientBlock, 'height' | 'changesValidators'>
 export class SetChanges {
   /** The first height of the last set that was seen. */
   #fromHeight: number | undefined
+  /** Whether the previous block was already marked by its reader, so that the same change is not marked twice. */
   #wasAnnounced = false
 
   /**

@@ -56,6 +56,7 @@ export class ClientView implements NodeReader {
     return this.#parts.problem.lasting ?? this.#parts.watch.lastingMistake
   }
 
+  /** Returns why the client counts as unable to run, once it has been silent for too long while no fault slows it. */
   storeFailure(): string | undefined {
     const { watch, process } = this.#parts
     if (process?.isSlowed()) return undefined
@@ -63,6 +64,7 @@ export class ClientView implements NodeReader {
     return watch.failure && process.explainSilence(watch.failure)
   }
 
+  /** Returns what keeps the node from being ready, for a command that waits for it. */
   waitsFor(): string | undefined {
     const { watch, process, problem } = this.#parts
     // Any other mistake is about to become the node's problem.

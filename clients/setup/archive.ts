@@ -1,4 +1,5 @@
-// Packs the files of a setup into one document, which each node keeps in its folder, even through a wipe.
+// Packs the files of a *setup*, which makes shared files such as a genesis once for all nodes, into one JSON document.
+// Each node keeps that document in its folder, even through a wipe.
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'

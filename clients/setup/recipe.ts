@@ -1,4 +1,5 @@
-// A *recipe* is the setup of a preset, written in code because it needs more than a list of commands.
+// A *setup* makes the files that all nodes of a testnet share, such as its genesis. A *recipe* is the setup of a preset
+// that is written in code, because it needs more than a list of commands.
 
 export interface RecipeParts {
   /** The folder is empty at first. Every node gets what it holds at the end. */

@@ -1,4 +1,5 @@
-// Runs the setup of a testnet in a temporary folder.
+// Runs the *setup* of a testnet in a temporary folder: a preset's recipe and the commands of `exec.setup`, which make
+// the files that all nodes share, such as a genesis.
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -56,6 +57,7 @@ export async function runSetup({ recipe, commands, inputs }: SetupSteps, options
   }
 }
 
+/** Runs one command, and returns its output. @throws SetupError if it cannot start, fails or takes too long */
 async function runStep(
   [program = '', ...args]: readonly string[],
   stdin: string | undefined,

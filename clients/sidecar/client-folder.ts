@@ -108,6 +108,7 @@ export class ClientFolder {
     return this.#has(CHANGES_FILE) ? JSON.parse(this.#read(CHANGES_FILE)) : {}
   }
 
+  /** Returns the text that each file has after its change, without writing it. @throws ConfigError */
   async #changedTexts(changes: FileChanges): Promise<[path: string, text: string][]> {
     if (Object.keys(changes).length === 0) return []
     const { patchFile } = await import('../presets/files.ts')
@@ -125,6 +126,7 @@ export class ClientFolder {
     return readFileSync(join(this.#config.dataDir, path), 'utf8')
   }
 
+  /** Writes one file or folder of the setup, with the changes that the configuration has for it. */
   async #unpack({ path, content, isProgram }: SetupArchive[number]): Promise<void> {
     if (content === undefined) return void mkdirSync(join(this.#config.dataDir, path), { recursive: true, mode: 0o700 })
     const change = this.#config.client.setup?.changes[path]

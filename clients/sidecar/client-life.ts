@@ -228,6 +228,10 @@ export class ClientLife {
     return await this.#createHandlers()
   }
 
+  /**
+   * Gets the files of the setup, carries out any maintenance, and starts the client and its observer. The traffic of
+   * peers is held back until the client has shown which blocks it kept.
+   */
   async startClient(): Promise<void> {
     const { config, log, consensus } = this.#parts
     const { signal } = this.#stopped
@@ -322,10 +326,12 @@ export class ClientLife {
     this.host.setPhase(phase)
   }
 
+  /** Reports the client's processes that have already ended. It is called just before the node is killed. */
   reportEnds(): void {
     this.#client.programs.reportEnds()
   }
 
+  /** Shuts the client's processes down and starts them again, while the node's ports and faults stay. */
   restartClient(): Promise<void> {
     return this.#client.restart(({ at: _, ...exit }) => {
       // A kill at a failpoint may have cut the shutdown short, and the next start uses the same events.
@@ -447,6 +453,7 @@ export class ClientLife {
     }
   }
 
+  /** Returns the object through which the administration port applies faults to this node. */
   #control(): NodeControl {
     return {
       faults: this.#parts.service?.linkControl(this.#links) ?? this.#links,

@@ -81,7 +81,7 @@ export class ClientProcess {
     this.programs = new NodePrograms({
       ...parts,
       names: [...processes.map(({ name }) => name), mainName],
-      begin: name => this.#begin(named(name)),
+      begin: name => this.#startProgram(named(name)),
       untilListening: (name, isRunning) => this.#awaitPort(named(name), isRunning),
       stopTimeoutMs,
     })
@@ -194,6 +194,7 @@ export class ClientProcess {
     })
   }
 
+  /** Calls `onPrograms` when the child has started, and again when it has ended. */
   #reportPids(child: NodeChild): void {
     for (const event of ['spawn', 'close']) child.once(event, () => this.#parts.onPrograms?.(this.pids))
   }
@@ -235,7 +236,8 @@ export class ClientProcess {
     return false
   }
 
-  #begin({ name, command, env }: Program): ProgramLife {
+  /** Starts one process of the client, and passes its output to the log and to the alarms. */
+  #startProgram({ name, command, env }: Program): ProgramLife {
     const { config, node, alarms, onLine, isStarting } = this.#parts
     const watch = alarms?.watch(name, node.gone)
     const child = this.#spawn(command, { ...env, ...watch?.env }, { process: name, isClient: true })
@@ -263,16 +265,16 @@ export class ClientProcess {
   /** Shuts the client down for good, and returns how its processes ended. */
   async stop(): Promise<ProcessExit[]> {
     this.#stopping = true
-    return await this.#end()
+    return await this.#endProcesses()
   }
 
   /** Shuts the client down, passes on how each process ended, and starts it again. */
   async restart(onExit: (exit: ProcessExit) => void): Promise<void> {
-    for (const exit of await this.#end()) onExit({ ...exit, askedBy: 'trellis' })
+    for (const exit of await this.#endProcesses()) onExit({ ...exit, askedBy: 'trellis' })
     await this.start()
   }
 
-  async #end(): Promise<ProcessExit[]> {
+  async #endProcesses(): Promise<ProcessExit[]> {
     this.#ending.abort()
     const { stopSignal = 'SIGTERM', stopTimeoutMs } = this.#parts.config.client
     // How a command takes an interruption says nothing about the client.

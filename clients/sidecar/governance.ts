@@ -1,5 +1,5 @@
-// The routes at which the runner takes an upgrade through the governance of a chain, and changes its validators. They
-// spend the funds of the validators, so they belong behind the administration token.
+// The routes at which the runner proposes an upgrade and votes on it through a chain's governance, and changes the
+// chain's validators. They spend the funds of the validators, so they must be served behind the administration token.
 import { json, type Request, type RequestHandler, Router } from 'express'
 import { z } from 'zod'
 import { ballotSchema, planName, sentProposalSchema, upgradeRequestSchema } from '../../api/control/governance.ts'

@@ -1,5 +1,5 @@
-// Carries out the commands and the changes of files that a `restart` fault has ordered, before the client starts. An
-// order is begun at most once.
+// Carries out *maintenance* before the client starts: the commands and the changes of files that a `restart` fault has
+// ordered. An order is begun at most once.
 
 import { fill, placeholdersIn } from '../../api/client/placeholders.ts'
 import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
@@ -58,6 +58,7 @@ export function commandValues(
   }
 }
 
+/** Changes the files, and runs the commands until one fails. It records its progress in `done`, also if it throws. */
 async function carryOut(
   { run = [], files = {}, timeoutMs }: MaintenanceOrder,
   node: MaintainedNode,

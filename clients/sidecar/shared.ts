@@ -74,6 +74,7 @@ export function serveTestnet() {
   return calls
 }
 
+/** Creates the sidecar and the node supervisor of one node, which report its status and its exits to the parent. */
 function superviseNode(node: SharedNode, parent: RpcConnection<SharedReports>, isStarting: () => boolean) {
   const { name, folder } = node
   const log = openSync(node.logFile, 'a', 0o600)

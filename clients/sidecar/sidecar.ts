@@ -98,7 +98,7 @@ export class Sidecar {
     group.gone.addEventListener('abort', () => {
       for (const socket of this.#sockets) socket.destroy()
     })
-    this.#closed = currentStart.run(start, () => this.#live(start, build).catch(start.fail))
+    this.#closed = currentStart.run(start, () => this.#runStart(start, build).catch(start.fail))
     return group
   }
 
@@ -119,7 +119,7 @@ export class Sidecar {
   }
 
   /** Runs one start of the client. Resolves when it has ended, and has closed what it opened. */
-  async #live(start: Start, build: OtherBuild | undefined): Promise<void> {
+  async #runStart(start: Start, build: OtherBuild | undefined): Promise<void> {
     const { group, fail } = start
     const { files } = this.#parts
     await Promise.race([this.#closed, pause(CLOSES_WITHIN_MS)])
@@ -168,6 +168,7 @@ export class Sidecar {
     }
   }
 
+  /** Keeps the client of a twin stopped until a fault wakes it, and ends the node when that fault's time is up. */
   async #stayDormant(start: Start, config: SidecarConfig, log: Log): Promise<void> {
     const { group } = start
     const { handlers, woken } = dormantTwin(config, log)
@@ -195,6 +196,7 @@ export class Sidecar {
     return metrics
   }
 
+  /** Opens the node's administration port and its public port, unless an earlier start has opened them. */
   async #listen({ listen: ports, adminToken: token }: SidecarConfig): Promise<void> {
     const { host = ports.host } = this.#parts
     requireToken(host, token)

@@ -1,5 +1,6 @@
-// What a family of clients declares in its spec.ts. The schema of a Testnet and its checks are built from that, so
-// these files lie below api/ and import nothing of it (ADR 1).
+// The types in which a *family* of clients, such as Bitcoin's or Ethereum's, declares its properties in its spec.ts.
+// The schema of a Testnet and its checks are built from those, so these files import nothing from api/ (ADR 1). A
+// *reader* is the family's code that asks a client's API.
 
 import type { PeriodSpecs } from './periods.ts'
 

@@ -1,4 +1,5 @@
-// Tells the observers how to read nodes that a Testnet lists or selects.
+// Builds the configurations of the observers for *attached* nodes, which somebody else has started. A Testnet lists
+// such nodes by their URLs, or selects them among containers or pods.
 
 import { homedir } from 'node:os'
 import { isAbsolute } from 'node:path'

@@ -1,4 +1,5 @@
-// Asks nodes whose keys Trellis has not made who they are.
+// Asks *attached* nodes, which somebody else has started, for their peer ids and validator keys. Trellis has not made
+// those keys, so it cannot know them beforehand.
 
 import { addAbortListener } from 'node:events'
 import { type ListedNode, pathPrefixOf } from '../../../api/testnet/attached.ts'
@@ -92,6 +93,10 @@ export async function identifyNode(
   throw new NotIdentified(message, `move it to a group with \`role: full\`${keys}`)
 }
 
+/**
+ * Retries until the node answers, and returns its identity if its API has one.
+ * @throws NotIdentified if it has not answered by the deadline
+ */
 async function firstAnswer(
   { name, role, client }: ObservedNode,
   api: ChainApi,

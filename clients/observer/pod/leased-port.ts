@@ -1,4 +1,6 @@
-// The only way from an observer to its pod: a port on loopback that is open while the pod's address is leased (ADR 28).
+// Forwards a port on loopback to the pod that an observer reads. It is the observer's only way to that pod. The
+// operator or a runner must keep confirming the pod's address, which *leases* it, and the port closes when that stops
+// (ADR 28).
 import { connect, createServer, type Socket } from 'node:net'
 
 const MAX_CONNECTIONS = 64

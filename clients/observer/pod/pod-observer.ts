@@ -1,5 +1,5 @@
-// The observer of one selected pod. It starts blank: the operator sends it the Testnet, and the address of the pod
-// (ADR 28).
+// The observer of one existing pod that a Testnet selects. It starts without a configuration. The operator sends it the
+// Testnet, and then repeats an *aim*, which says which pod to read. An aim expires unless it is repeated (ADR 28).
 
 import { json, Router } from 'express'
 import pLimit from 'p-limit'
@@ -86,12 +86,13 @@ export class PodObserver {
         async ({ body }, response) => void response.json((await answer(body)) ?? null),
       )
     put(observerRoutes.node, body => inTurn(() => this.#configure(settingsSchema.parse(body))))
-    put(observerRoutes.aim, body => inTurn(() => this.#aim(observerAimSchema.parse(body))))
+    put(observerRoutes.aim, body => inTurn(() => this.#applyAim(observerAimSchema.parse(body))))
     put(observerRoutes.silence, body => this.#observed?.attached.confirmSilence(Object(body).hasEnded === true))
     routes.use((request, response, next) => (this.#observed ? this.#observed.routes(request, response, next) : next()))
     await startAdminServer({ ...this.#options, port: this.#options.admin, routes, onDefect: console.error })
   }
 
+  /** Starts to observe the named node of this Testnet, unless the observer already has this revision of it. */
   async #configure({ revision, node, testnet }: z.infer<typeof settingsSchema>): Promise<void> {
     if (revision === this.#observed?.revision) return
     // These rules refuse commands and files.
@@ -114,13 +115,17 @@ export class PodObserver {
     this.#observed = { ...(await serveAttached(config, { host, http })), config, revision, port, entry }
   }
 
-  #aim({ by, pod, node }: ObserverAim): ObserverReport {
+  /**
+   * Switches to the pod that the aim names if its sender decides now, and renews the lease of the pod that is being
+   * read. Returns what is known about that pod if the aim names it.
+   */
+  #applyAim({ by, pod, node }: ObserverAim): ObserverReport {
     const observed = this.#observed
     const key = observed && pod && (node ?? observed.config.name) === observed.config.name ? `${pod.uid} ${pod.ip}` : ''
     if (by === 'runner') this.#runnerAt = performance.now()
     if (by === 'runner' || performance.now() - this.#runnerAt > RUNNER_DECIDES_MS) {
       if (key !== this.#reading?.key) this.#endReading()
-      if (key && observed && pod && !this.#reading) void this.#read(observed, key, pod.ip)
+      if (key && observed && pod && !this.#reading) void this.#readPod(observed, key, pod.ip)
     }
     if (key !== this.#reading?.key) return { revision: observed?.revision }
     clearTimeout(this.#lease)
@@ -133,7 +138,7 @@ export class PodObserver {
   }
 
   /** Opens the port that leads to the pod. It asks the node who it is at first, and again after each silence. */
-  async #read({ config, entry, port, attached }: Observed, key: string, host: string): Promise<void> {
+  async #readPod({ config, entry, port, attached }: Observed, key: string, host: string): Promise<void> {
     this.#reading = { key, end: new AbortController() }
     const reading = this.#reading
     const { signal } = this.#reading.end
@@ -163,6 +168,7 @@ export class PodObserver {
     }
   }
 
+  /** Closes the port to the pod, and forgets what its node has said. */
   #endReading(): void {
     if (!this.#reading) return
     clearTimeout(this.#lease)

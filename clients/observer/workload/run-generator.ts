@@ -1,4 +1,4 @@
-// Keeps the generator of the present run, across the restarts of the node's client.
+// Keeps the transaction generator of the present run across the restarts of the node's client.
 import type { GeneratorPreparation, TransactionGenerator } from '../../../api/workload/generator.ts'
 import type { ChainApi } from '../chain-api.ts'
 import { onWalletConnections } from '../json-request.ts'

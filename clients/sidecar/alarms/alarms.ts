@@ -1,5 +1,6 @@
-// Turns the reports and assertions of a client into events. They are also kept in the folder of the node's tracer,
-// which no fault touches, so that the next sidecar reports what a kill kept this one from sending (ADR 23).
+// Turns the defects that a client reports into *alarm* events: panics and data races in its output, and violated
+// assertions. The alarms are also stored in a folder that no fault touches, so that the next sidecar reports those that
+// a kill kept this one from sending (ADR 23).
 
 import { chmodSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, watch, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -79,12 +80,12 @@ export class Alarms {
   watch(process: string | undefined, killed?: AbortSignal): ProcessWatch {
     if (!this.#hasReadEarlier) this.#tolerate(() => this.#readEarlier())
     const readers: ReportReader[] = []
-    const file = this.#rules.has(ASSERTION_ALARM) ? this.#follow(process) : undefined
+    const file = this.#rules.has(ASSERTION_ALARM) ? this.#followAssertions(process) : undefined
     return {
       // The second variable is removed, because with it a Go program without cgo would write elsewhere.
       env: file ? { ANTITHESIS_SDK_LOCAL_OUTPUT: file.path, ANTITHESIS_OUTPUT_DIR: undefined } : {},
       stream: () => {
-        const reader = this.#reader(process, killed)
+        const reader = this.#createReader(process, killed)
         readers.push(reader)
         return line => reader.read(line)
       },
@@ -95,7 +96,7 @@ export class Alarms {
     }
   }
 
-  #reader(process: string | undefined, killed?: AbortSignal): ReportReader {
+  #createReader(process: string | undefined, killed?: AbortSignal): ReportReader {
     return new ReportReader({
       rules: this.#rules,
       crashIn: line => this.#parts.crashIn?.(line),
@@ -108,7 +109,8 @@ export class Alarms {
     })
   }
 
-  #follow(process: string | undefined): { readonly path: string; close(): void } {
+  /** Creates the file to which a process writes its assertions, and reads it after each write until `close`. */
+  #followAssertions(process: string | undefined): { readonly path: string; close(): void } {
     const startedAt = Date.now()
     const path = join(this.#folder, `${startedAt}.${process ?? ''}.jsonl`)
     const file = new AssertionFile(path)
@@ -149,6 +151,9 @@ export class Alarms {
     }
   }
 
+  /**
+   * Reads the new lines of the file. It emits an event for a new or newly reached goal, and an alarm for a violation.
+   */
   #readAssertions(file: AssertionFile, process: string | undefined, startedAt: number): void {
     const { assertions, writtenAt } = file.read()
     // The times of files are coarse, so one may seem to be before the start.
@@ -194,6 +199,7 @@ export class Alarms {
     return true
   }
 
+  /** Stores the alarm in memory and emits it, unless `placeOfAlarm` has no place for it. */
   #keep(alarm: Alarm): void {
     const kept = this.#kept.get(alarm.name) ?? []
     const place = placeOfAlarm(kept, alarm)

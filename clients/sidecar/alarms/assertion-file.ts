@@ -23,6 +23,7 @@ const lineSchema = z.object({
   }),
 })
 
+/** This is either a goal that a run should reach (`sometimes` or `reachable`), or the report of a violation. */
 export type Assertion =
   | { readonly message: string; readonly isReached: boolean }
   | { readonly text: string; readonly lines: readonly string[] }

@@ -1,4 +1,5 @@
-// Finds the reports of defects in one output stream of a process, and gathers the lines of each.
+// Finds the reports of defects, such as panics and data races, in one output stream of a client's process. It gathers
+// the lines of each report, and alarms.ts turns them into events.
 import { PANIC_ALARM } from '../../../api/client/alarm.ts'
 import { headlineOf, LOG_ENTRY, PANIC_FRAME } from '../../../foundation/text/alarm-patterns.ts'
 import { type AlarmRule, findAlarm } from './rules.ts'
@@ -47,6 +48,7 @@ export class ReportReader {
     this.#parts = parts
   }
 
+  /** Takes the next line of the output, which may begin, continue or end a report. */
   read(whole: string): void {
     const { rules, crashIn } = this.#parts
     const line = whole.slice(0, MAX_LINE_CHARS)
@@ -77,6 +79,7 @@ export class ReportReader {
     this.#open = undefined
   }
 
+  /** Opens a report of the alarm `name` with its first lines. */
   #begin(name: string, cause: string | undefined, lines: string[]): void {
     this.#entry = []
     // A panic during a kill does not count, because a process may see the end of another one just before its own.
@@ -89,6 +92,7 @@ export class ReportReader {
     queueMicrotask(() => this.#send(false))
   }
 
+  /** Passes the open report to `onReport`, with a headline and the first place in the client's source. */
   #send(isWhole: boolean): void {
     if (!this.#open) return
     const { cause, ...report } = this.#open

@@ -39,8 +39,8 @@ export class DirectConnections implements ClientConnections {
   }
 
   /**
-   * Returns whether a peer has begun to talk. The hold also keeps a connection from opening or closing, so a socket in
-   * any state counts, unless the previous process left it.
+   * Returns whether a peer has begun to talk. The rules that hold peers back at a start also keep a connection from
+   * opening or closing, so a socket in any state counts, unless the previous process left it.
    */
   get hasTraffic(): boolean {
     const withPeers = this.#sockets('tcp')

@@ -1,5 +1,6 @@
 // The connections of a client that connects directly in a pod. Unlike on one machine, the addresses of its peers
-// change, and the gate that holds their traffic exists only while an experiment runs.
+// change. The *gate* is a set of kernel rules that holds their traffic back while the client starts. It exists only
+// while an experiment runs, and datagrams close and open it.
 import { createSocket } from 'node:dgram'
 import { reverse } from 'node:dns/promises'
 import type { SidecarConfig } from '../../../api/configs/sidecar-config.ts'
@@ -85,6 +86,7 @@ export class PodConnections extends DirectConnections {
     return known.peerId
   }
 
+  /** Finds the peer at an address by reverse DNS, and caches it. `before` is kept if DNS gives no answer. */
   async #identify(address: string, before: string | undefined): Promise<void> {
     const peerId = await reverse(address).then(
       names =>

@@ -133,6 +133,7 @@ export class EndpointPorts {
     }
   }
 
+  /** Forwards an open port of a client in a pod from the pod's addresses, or from loopback, whichever it lacks. */
   async #share(name: string, signal: AbortSignal): Promise<void> {
     const { client, listen } = this.#config
     if (listen.host !== '0.0.0.0' || (client.host !== '127.0.0.1' && !client.inPod)) return
@@ -140,7 +141,7 @@ export class EndpointPorts {
     const filter = client.filter?.ports.includes(name) ? client.filter : undefined
     const addresses = Object.values(networkInterfaces()).flatMap((all = []) => all.filter(({ internal }) => !internal))
     for (const { address } of client.host === '127.0.0.1' ? addresses : [{ address: '127.0.0.1' }]) {
-      const server = await this.#proxy(port, filter)
+      const server = await this.#createProxy(port, filter)
       server.on('error', () => {}).listen({ host: address, port, signal })
       // Listening fails where the client itself listens on all addresses.
       await once(server, 'listening').catch((error: NodeJS.ErrnoException) => {
@@ -152,7 +153,8 @@ export class EndpointPorts {
     }
   }
 
-  async #proxy(port: number, filter: ClientConfig['filter']): Promise<Server> {
+  /** Returns a server that forwards to the client's port. With a `filter`, it refuses the closed JSON-RPC methods. */
+  async #createProxy(port: number, filter: ClientConfig['filter']): Promise<Server> {
     const { client, dataDir } = this.#config
     if (!filter) {
       const server = createServer()

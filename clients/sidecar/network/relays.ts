@@ -1,8 +1,8 @@
-// Carries the connections between clients, so that link rows apply to them without namespaces. A client dials a relay
+// Carries the connections between clients, so that link rules apply to them without namespaces. A client dials a relay
 // on its own host. The relay connects to the sidecar of the peer, which connects to the peer's client:
 //
-//   client -> relay =(link rows of both nodes)=> sidecar of the peer -> client
-//   service -> relay =(link rows of the service)=> endpoint of the node
+//   client -> relay =(link rules of both nodes)=> sidecar of the peer -> client
+//   service -> relay =(link rules of the service)=> endpoint of the node
 
 import { once } from 'node:events'
 import { connect, createServer, type Server, type Socket } from 'node:net'

@@ -14,7 +14,7 @@ import type { Log } from '../../../runtime/observe/log.ts'
 import { TestnetRelays } from '../../../runtime/wire/testnet-relays.ts'
 
 /**
- * Opens the relays for the life of this process, and returns the handler of their rows.
+ * Opens the relays for the life of this process, and returns the HTTP handler that sets their link rules (*rows*).
  * @throws the system's error for a port
  */
 export async function openTestnetRelays(

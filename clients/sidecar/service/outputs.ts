@@ -1,4 +1,5 @@
-// What the `prepare` of a service has produced for others, such as the address of a contract.
+// Reads the *outputs* of a service: the values that its `prepare` commands have written for other programs, such as the
+// address of a contract.
 
 import { readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'

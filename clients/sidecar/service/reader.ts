@@ -100,6 +100,9 @@ export class ServiceReader {
     return reading
   }
 
+  /**
+   * Runs the command or sends the request of `progress`, and returns the `height`, `hash` and `pending` that it gives.
+   */
   async #readProgress(): Promise<Progress> {
     const { progress } = this.#settings
     if (!progress) return {}

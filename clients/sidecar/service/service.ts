@@ -1,5 +1,6 @@
-// What a sidecar does differently when its client is a service: it waits for the nodes, passes on their URLs and keys,
-// and reads the service instead of a chain (docs/guides/services.md).
+// Holds what a sidecar does differently when it runs a *service*, a program beside the chain such as an indexer. It
+// waits for the service's nodes, passes on their URLs and keys, and reads the service instead of a chain
+// (docs/guides/services.md).
 
 import { Router } from 'express'
 import { accessVariables, type ChainAccess, type ChainParameters, nodeVariables } from '../../../api/access.ts'

@@ -132,6 +132,7 @@ function findListener(pid: number, { node }: DumpedClient, port: number): Socket
   return socketsOf(pid, listeners)[0]
 }
 
+/** Connects to a port of the client, through a child process if the client has another network namespace. */
 function dial(client: DumpedClient, { localHost, localPort: port }: SocketEntry): Duplex {
   const host = localHost.replace('0.0.0.0', '127.0.0.1').replace(/[[\]]/g, '')
   if (sharesNetwork(client)) return connect({ host, port })
@@ -199,6 +200,7 @@ async function followFile(pid: number, descriptor: number): Promise<FollowedOutp
   return { read, close: () => file.close() }
 }
 
+/** Returns the text from the first match on. @throws Error with the message `otherwise` if there is none */
 function startingAt(first: RegExp, text: string, otherwise: string): string {
   const start = text.search(first)
   if (start < 0) throw new Error(otherwise)
