@@ -1,4 +1,4 @@
-// Finds the runs of the user's steps in a record.
+// Finds the user's steps in a record, and describes how they ended. A step is a command that an experiment runs.
 
 import type { CommandRun } from '../../api/experiment/commands.ts'
 import { span } from '../../foundation/text/format.ts'

@@ -15,8 +15,8 @@ export const MOMENT_MS = 50
 /** A sidecar polls its client this often, so an answer or an event shows a change up to this late. */
 export const POLL_MS = 1_000
 /**
- * A poll may be skipped or late. So a node counts as silent, and a network as split, only after a longer time than
- * this.
+ * The shortest disturbance that the judge takes seriously. A poll may be skipped or late, so a node counts as silent,
+ * and a network as split, only after a longer time than this.
  */
 export const SPELL_MS = 2_000
 /** A process needs time to end after the call that failed: it may close its files, or write a panic. */

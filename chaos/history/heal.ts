@@ -1,4 +1,6 @@
-// Finds the heal: when the nodes were back on one chain after the last fault, and whether they stayed there.
+// Finds the heal: when the nodes were back on one chain after the last fault, and whether they stayed there. A *round*
+// is one sample of every node. A *relapse* means that the nodes split again after the heal, for longer than
+// `followsWithinMs` allows.
 
 import { milliseconds } from '../../api/values/units.ts'
 import { median } from '../../foundation/math/statistics.ts'

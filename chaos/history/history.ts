@@ -1,5 +1,6 @@
 // The history of a run is its record, turned once into the form that every check needs. It contains no judgement.
-// nodes/timeline.ts adds what happened to each node.
+// nodes/timeline.ts adds what happened to each node. A *round* is one sample of every node, except in "a round of a
+// soak test", which is a whole run. Times are in milliseconds on the runner's clock.
 
 import { shutdownOf } from '../../api/observing/node-exit.ts'
 import type { NodeEventKind } from '../../api/observing/observation.ts'
@@ -221,8 +222,8 @@ export const neverUpgraded = ({ halts }: Pick<RunHistory, 'halts'>): string[] =>
   halts.flatMap(({ node, to }) => (to === Infinity ? node : []))
 
 /**
- * Returns who could reach whom with these faults of links. Near the start and the end of a stop, the node counts
- * as running.
+ * Returns which nodes could reach which at each time, under the network faults among `windows` and all stops. Within
+ * `CLOCK_MS` of the start and the end of a stop, the node counts as running.
  */
 export function connectivityUnder(
   { nodes, newcomers, stops }: Pick<RunHistory, 'nodes' | 'newcomers' | 'stops'>,
@@ -254,6 +255,7 @@ export const isCutOff = (record: RunRecord, { injectedAt, endedAt }: FaultWindow
 export const isCutOffInFaults = ({ cutOffAt, phases }: RunRecord): boolean =>
   cutOffAt !== undefined && phases.at(-1)?.phase === 'inject'
 
+/** Returns the faults that were injected and have ended or last until the end, and those in which the journal stops. */
 function windowsOf(record: RunRecord, compiled: RunHistory['compiled'], ended: number): Window[] {
   return record.windows.flatMap((window): Window[] => {
     const fault = compiled.get(window.fault)
@@ -298,7 +300,7 @@ function endOfDisturbances(record: RunRecord, windows: readonly Window[], inject
   return others.length === 0 ? injected.from : (faultTime({ ...record, windows: others }, windows) ?? injected).to
 }
 
-/** Returns the recovery from the faults that were gone at this time. */
+/** Returns when the chain could begin to heal from the faults that ended at `goneAt`, and its deadline for that. */
 function recoveryAfter(record: RunRecord, launches: readonly LaunchWait[], goneAt = Infinity): Recovery {
   // A fault is over only when the programs of its targets run again.
   const launchedAt = launches.flatMap(({ from, to }) => (from <= goneAt && to < Infinity ? to : []))

@@ -1,4 +1,4 @@
-// Recognizes a run whose faults have waited for something that did not come.
+// Recognizes a run in which no fault began, because the height or event that a fault waited for (`when`) did not come.
 
 import type { RunRecord } from '../journal/record.ts'
 

@@ -1,5 +1,5 @@
 // Measures lateness: the time that nodes lost because the machine was too busy, and the time in which the runner took
-// no samples. Only lateness can excuse a missed time limit.
+// no samples. Only lateness can excuse a missed time limit. A *round* is one sample of every node.
 
 import { lateness } from '../../api/observing/observation.ts'
 import { median } from '../../foundation/math/statistics.ts'
@@ -28,8 +28,8 @@ export function lateMs(history: RunHistory, time: TimeSpan, node?: string): numb
 }
 
 /**
- * Returns the lateness that is excused without leaving a doubt. That applies only before the faults, when a young
- * testnet keeps any machine busy.
+ * Returns the lateness that the judge subtracts from a span without making the run inconclusive. That applies only
+ * before the faults, when a young testnet keeps any machine busy, so it is 0 for a later span.
  */
 export const forgivenMs = (history: RunHistory, time: TimeSpan, node?: string): number =>
   time.to <= history.injecting ? lateMs(history, time, node) : 0
@@ -55,6 +55,7 @@ const stallsAtEnds = (record: RunRecord, time: TimeSpan): TimeSpan[] =>
 /** Returns the words that continue a sentence about a span in which `lostMs` were lost. */
 export const latenessText = (lostMs: number): string => `the machine was late by ${span(lostMs)} in that time`
 
+/** Returns the times that were lost: by most nodes together (`machine`), and by each node that waited for a CPU. */
 const lostTimes = oncePerHistory(history => {
   const usage = Map.groupBy(history.record.usage, ({ node }) => node)
   const timelines = [...timelinesOf(history).values()]

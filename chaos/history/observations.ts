@@ -1,5 +1,6 @@
-// The part of a history that grows with the samples and events. A runner keeps one and extends it, so each of them is
-// read once.
+// Indexes the samples, events and operations of a record for its history. The runner builds a history again and again
+// while the record grows, so it keeps one `Observations`, which reads each entry only once. A *round* is one sample of
+// every node.
 
 import type { NodeEventKind } from '../../api/observing/observation.ts'
 import type { RecordedEvent, RunRecord } from '../journal/record.ts'

@@ -13,6 +13,7 @@ import { Newcomers } from './nodes/newcomers.ts'
 export type EventOf<K extends NodeEventKind> = Extract<NodeEvent, { kind: K }>
 
 export interface RunRound extends SampleRound {
+  /** The status of each node that answered. */
   readonly digests: ReadonlyMap<string, StatusDigest>
   /** When each node had the state that it reported. */
   readonly answeredAt: ReadonlyMap<string, number>
@@ -24,7 +25,7 @@ export class RoundLog {
   readonly rounds: RunRound[] = []
   readonly newcomers: Newcomers
   readonly #testnet: RunRecord['testnet']
-  readonly #lists = new Map<string, Pick<NodeChain, 'recent' | 'heights'>>()
+  readonly #lastChainByNode = new Map<string, Pick<NodeChain, 'recent' | 'heights'>>()
 
   constructor(testnet: RunRecord['testnet']) {
     this.#testnet = testnet
@@ -34,21 +35,24 @@ export class RoundLog {
   /** Adds the samples of whole rounds. */
   add(samples: readonly Sample[]): void {
     const byRound = [...Map.groupBy(samples, ({ round }) => round)].sort(([a], [b]) => a - b)
-    for (const [round, ofRound] of byRound) this.rounds.push(this.newcomers.next(this.#build(round, ofRound)))
+    for (const [round, ofRound] of byRound) this.rounds.push(this.newcomers.next(this.#buildRound(round, ofRound)))
   }
 
-  #build(round: number, samples: readonly Sample[]): RunRound {
+  /**
+   * Builds a round from its samples. A sample omits an unchanged list of blocks, so the node's previous list is used.
+   */
+  #buildRound(round: number, samples: readonly Sample[]): RunRound {
     const { nodes } = this.#testnet
     const digests = new Map<string, StatusDigest>()
     const answeredAt = new Map<string, number>()
     const views = samples.flatMap(({ node, at, status }) => {
       if (!status) return []
       // The sample that listed the blocks of this head may be missing.
-      const listed = this.#lists.get(node)
+      const listed = this.#lastChainByNode.get(node)
       const { recent = [status.head.hash], heights } =
         !status.recent && listed?.recent[0] === status.head.hash ? listed : status
       const view = { name: node, height: status.head.height, recent, heights, seenAt: at }
-      this.#lists.set(node, view)
+      this.#lastChainByNode.set(node, view)
       digests.set(node, status)
       answeredAt.set(node, at)
       return view
@@ -60,8 +64,8 @@ export class RoundLog {
   }
 
   /**
-   * Returns the block interval for a round. A leader may make a block for each write, so a faster pace counts if all
-   * nodes show it.
+   * Returns the block interval for a round in milliseconds, which is usually that of the testnet. A chain with one
+   * leader may make a block for each write, so there a shorter interval counts if all nodes have recently shown it.
    */
   #intervalUpTo(views: SampleRound['views']): number {
     const { blockIntervalMs, blocks } = this.#testnet

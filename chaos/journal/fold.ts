@@ -21,15 +21,19 @@ import { addPiece } from './record-pieces.ts'
  */
 const MAX_SHARED_TEXTS = 4_096
 
+/** Builds the record of one journal, entry by entry. */
 export class RecordFold {
   /** The record grows in place, and so do its windows, starts and checks. */
   readonly record: RunRecord
   isEnded = false
+  /** These three hold the long lists to which samples refer by number (sample-packer.ts). */
   readonly #recent: string[][] = []
   readonly #members: EntryOf<'members'>['members'][] = []
   readonly #missing: EntryOf<'missing'>['missing'][] = []
+  /** The folds of the run's other testnets, by name. */
   readonly #others = new Map<string, RecordFold>()
   readonly #texts = new Map<string, string>()
+  /** The last status of each node. */
   readonly #previous = new Map<string, StatusDigest>()
 
   constructor(first: JournalEntry) {
@@ -124,7 +128,7 @@ export class RecordFold {
       case 'recent': {
         const { recent, rest } = entry
         const older = rest ? existing(this.#recent[rest.list], 'list').slice(rest.from, rest.to) : []
-        this.#recent.push([...recent.map(hash => this.#share(hash)), ...older].slice(0, MAX_RECENT))
+        this.#recent.push([...recent.map(hash => this.#intern(hash)), ...older].slice(0, MAX_RECENT))
         break
       }
       case 'members':
@@ -138,13 +142,13 @@ export class RecordFold {
           observed.samples.push({
             round: entry.round,
             at: sample.at,
-            node: this.#share(sample.node),
+            node: this.#intern(sample.node),
             status: this.#unpack(sample),
           })
         break
       case 'event': {
-        const event = this.#shareTexts(entry.event)
-        if (entry.replaces === undefined) observed.events.push({ node: this.#share(entry.node), event })
+        const event = this.#internStrings(entry.event)
+        if (entry.replaces === undefined) observed.events.push({ node: this.#intern(entry.node), event })
         else existing(observed.events[entry.replaces], 'event').event = event
         break
       }
@@ -197,7 +201,7 @@ export class RecordFold {
     if (!status) return null
     const previous = this.#previous.get(node)
     const block = (now: BlockRef, ...known: (BlockRef | undefined)[]): BlockRef =>
-      known.find(each => each?.hash === now.hash && each.height === now.height) ?? this.#shareTexts(now)
+      known.find(each => each?.hash === now.hash && each.height === now.height) ?? this.#internStrings(now)
     const digest = { ...status }
     digest.head = block(status.head, previous?.head)
     digest.finalized = block(status.finalized, previous?.finalized, digest.head)
@@ -212,13 +216,15 @@ export class RecordFold {
     return digest
   }
 
-  #shareTexts<T extends NodeEvent | BlockRef>(value: T): T {
+  /** Returns a copy in which every string field is interned. */
+  #internStrings<T extends NodeEvent | BlockRef>(value: T): T {
     const copy = { ...value }
-    for (const field in copy) if (typeof copy[field] === 'string') copy[field] = this.#share(copy[field])
+    for (const field in copy) if (typeof copy[field] === 'string') copy[field] = this.#intern(copy[field])
     return copy
   }
 
-  #share<T extends string>(text: T): T {
+  /** Returns an equal string that was seen recently, or else remembers and returns this one. */
+  #intern<T extends string>(text: T): T {
     const known = this.#texts.get(text)
     if (known === undefined) dropOldest(this.#texts.set(text, text), MAX_SHARED_TEXTS)
     return (known ?? text) as T
@@ -257,6 +263,7 @@ function replace<T>(list: T[] = [], items: readonly T[], ...keys: (keyof T)[]): 
   return list
 }
 
+/** Returns the value to which an entry refers, and throws if there is none. */
 function existing<T>(value: T | undefined, what: string): T {
   if (value === undefined) throw new Error(`it refers to an unknown ${what}`)
   return value

@@ -43,6 +43,7 @@ export function parseJournal(text: string): RunRecord {
 /** Matches the lines with observations of the nodes, which make up nearly all of a journal. */
 const OBSERVED =
   /^\{"line":\d+,(?:"kind":"other","testnet":"[^"]+","entry":\{)?"kind":"(round|recent|members|missing|event|usage|contention|runner-stall|reading|operations|block-reading|answers|drafts|draft-results)"/
+/** Matches the lines with the workload's operations and the results of blocks. */
 const OF_WORKLOAD = /^\{"line":\d+,"kind":"(operations|block-reading)"/
 
 interface ReaderOptions {
@@ -92,6 +93,7 @@ export class JournalReader {
     return this.#fold.isEnded ? record : cutOff(record)
   }
 
+  /** Parses one line and applies its entry to the record, unless the options leave that entry out. */
   #read(text: string): void {
     const line = ++this.#lines
     if (this.#options.skipsObservations && OBSERVED.test(text)) return

@@ -4,6 +4,7 @@ import type { RunRecord } from './record.ts'
 import { assertRecordVersion, digestSchema, MAX_RUN_BYTES, RUN_VERSION, runRecordSchema } from './record.ts'
 import { sharedSamplesSchema } from './shared-lists.ts'
 
+/** Returns the schema of a large run's file, whose samples refer to their long lists by number (shared-lists.ts). */
 const largeRecordSchema = () =>
   runRecordSchema
     .omit({ samples: true })

@@ -1,5 +1,6 @@
 // The record of a run has everything that the verdict needs. It is built by applying the entries of the run's journal
-// in order (fold.ts). This file has its schema and its bounds.
+// in order (fold.ts). This file has its schema and its bounds. A *sample* is one poll of a node's status, and a
+// *reading* is one poll of a service, a bridge or a block.
 
 import { z } from 'zod'
 import { attackReportSchema } from '../../api/control/attack.ts'

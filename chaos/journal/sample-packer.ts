@@ -27,6 +27,7 @@ export class SamplePacker {
     this.#append = append
   }
 
+  /** Returns the sample with numbers in place of its lists of blocks, of validators and of missing voters. */
   pack({ at, node, status: whole }: Omit<Sample, 'round'>): PackedSample {
     if (!whole) return { at, node, status: null }
     const { recent, ...status } = whole
@@ -34,17 +35,18 @@ export class SamplePacker {
     const lists: NonNullable<PackedSample['lists']> = {}
     if (recent) lists.recent = this.#numberChain(node, recent)
     if (validators?.members.length) {
-      lists.members = this.#number(validators.members, { kind: 'members', members: validators.members })
+      lists.members = this.#numberList(validators.members, { kind: 'members', members: validators.members })
       status.validators = { ...validators, members: [] }
     }
     if (consensus?.missing?.length) {
-      lists.missing = this.#number(consensus.missing, { kind: 'missing', missing: consensus.missing })
+      lists.missing = this.#numberList(consensus.missing, { kind: 'missing', missing: consensus.missing })
       status.consensus = { ...consensus, missing: [] }
     }
     return { at, node, status, ...(Object.keys(lists).length > 0 && { lists }) }
   }
 
-  #number(list: object, entry: JournalEntry & { kind: 'members' | 'missing' }): number {
+  /** Returns the number of a list of validators. If the list is new, it first appends the list's entry. */
+  #numberList(list: object, entry: JournalEntry & { kind: 'members' | 'missing' }): number {
     dropOldest(this.#byText, MAX_KNOWN_LISTS)
     return this.#byIdentity.getOrInsertComputed(list, () =>
       this.#byText.getOrInsertComputed(JSON.stringify(entry), () => {
@@ -54,6 +56,7 @@ export class SamplePacker {
     )
   }
 
+  /** Returns the number of a node's list of block hashes. If the list is new, it first appends an entry for it. */
   #numberChain(node: string, hashes: readonly string[]): number {
     let chain = this.#chainsByHead.get(hashes[0])
     if (chain?.hashes.length !== hashes.length || chain.hashes.some((hash, depth) => hash !== hashes[depth])) {

@@ -35,6 +35,7 @@ export function withSharedLists(record: RunRecord): object {
   return { ...rest, shared: { recent: recent.lists, members: members.lists, missing: missing.lists, samples } }
 }
 
+/** Returns a table of distinct lists. `indexOf` returns the position of a list, and adds the list if it is new. */
 function listTable() {
   const lists: unknown[] = []
   const byText = new Map<string, number>()

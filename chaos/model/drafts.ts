@@ -47,4 +47,5 @@ export interface GeneratorPlan {
   readonly isOptional?: boolean
 }
 
+/** Returns whether a draft is a transaction to send, which is the default action. */
 export const isSent = ({ action = 'send' }: Pick<Draft, 'action'>): boolean => action === 'send'

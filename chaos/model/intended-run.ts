@@ -1,4 +1,5 @@
-// A run that has not begun, and what may keep it from running or from passing.
+// Types for the checks that are made before a run begins: the run as it is intended, and the obstacles that may keep it
+// from running or from passing.
 
 import type { Lacks } from '../../api/abilities.ts'
 import type { Path } from '../../api/parsing/errors.ts'

@@ -1,4 +1,5 @@
-// The limits of an experiment, and the table of the figures that they can name (ADR 14).
+// The limits of an experiment, and the table of the figures that they can name (ADR 14). A *figure* is a value that a
+// run measures, such as the reorg depth, and a *limit* is the user's bound on it.
 
 import { z } from 'zod'
 import { type Criteria, criteriaFields } from '../../api/experiment/criteria.ts'
@@ -56,6 +57,7 @@ interface FigureTraits {
 }
 
 const range = ['atLeast', 'atMost'] as const
+/** Describes a figure that has one value for the whole chain. */
 const ofChain = (title: string, unit: Unit, bounds: FigureTraits['bounds'], meaning: string): FigureTraits => ({
   title,
   unit,
@@ -63,8 +65,10 @@ const ofChain = (title: string, unit: Unit, bounds: FigureTraits['bounds'], mean
   isPerNode: false,
   meaning,
 })
+/** Describes a figure that has one value for each node. */
 const perNode: typeof ofChain = (...traits) => ({ ...ofChain(...traits), isPerNode: true })
 const ON_LINUX = 'Measured on Linux, and not in a simulated run.'
+/** Returns the shared end of the descriptions of the times to inclusion and to finality. */
 const untilIn = (block: string): string =>
   `of the time until a node shows a transaction that was sent in the phase in ${block}. One that was accepted and never arrives counts until the end of the run, and a value that depends on it keeps no upper bound.`
 

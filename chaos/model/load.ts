@@ -9,9 +9,13 @@ import { text } from './record-fields.ts'
 
 /** The journal records up to this many transactions at any rate. With their results they take about 200 MB. */
 export const MAX_CHECKED_TRANSACTIONS = 250_000
-/** The default rate is lowered in a run that would otherwise send more transactions than this. */
+/**
+ * The default rate, called the *modest* rate, is lowered in a run that would otherwise send more transactions than
+ * this.
+ */
 const MAX_MODEST_TRANSACTIONS = 50_000
 
+/** What the Testnet's file says about the workload. The record of a run stores it. */
 export const loadFactsSchema = z.object({
   /** Transactions per second as the file asks for them; absent when it does not. */
   rate: z.number().min(0).optional(),

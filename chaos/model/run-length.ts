@@ -106,8 +106,8 @@ export function settleMs(experiment: Pick<Experiment, 'heal' | 'steadyState'>, p
 }
 
 /**
- * Returns how far after the last fault a boundary of the calendar may lie for the run to go on beyond it,
- * in milliseconds.
+ * Returns how many milliseconds after the last fault a boundary of the calendar, such as the end of an epoch, may lie
+ * for the run to wait for it.
  */
 export const boundaryReachMs = (
   { heal }: { readonly heal: Pick<Experiment['heal'], 'observeMs'> },
@@ -136,6 +136,7 @@ function boundaryWithinMs({ boundary, blocks = 0 }: Trigger, pace: Pace): number
   return Math.min(MAX_FAULT_MS, usualWaitMs(pace) + untilMs)
 }
 
+/** Returns the milliseconds that a fault may need besides its duration, as its trait `extraMs` states them. */
 const extraMsOf = ({ traits: { extraMs = 0 } }: CompiledFault, all: readonly CompiledFault[], pace: Pace): number =>
   typeof extraMs === 'number' ? extraMs : extraMs(pace, endOf(all))
 

@@ -1,4 +1,5 @@
-// The shapes of load, and what each means for the rate of all that a run sends (ADR 22). Pure.
+// The shapes of load, such as bursts or full blocks, that the fault `transactions` can give the workload, and how each
+// changes the rate of sending (ADR 22). Pure.
 
 import type { FillerRequest } from '../../api/workload/generator.ts'
 

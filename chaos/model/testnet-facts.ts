@@ -15,6 +15,7 @@ import { millis, recordedName as node, text } from './record-fields.ts'
 /** A run has room for a thousand validators, with their seed nodes and other nodes. */
 export const MAX_RUN_NODES = 1_200
 
+/** A service is a program beside the chain, such as an indexer. `uses` names the nodes that it talks to. */
 const runServiceSchema = z.object({
   name: node,
   peerId: text,
@@ -33,6 +34,7 @@ const runServiceSchema = z.object({
   hasCompare: z.boolean(),
 })
 
+/** One node of the testnet. In the comments below, "it" is the node. */
 const runNodeSchema = z.object({
   name: node,
   group: text,

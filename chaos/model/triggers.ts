@@ -46,6 +46,7 @@ interface EventType {
 /** Returns whether the node fetched the block while it was catching up. */
 export const isSynced = ({ from }: { readonly from: string }): boolean => from.startsWith('sync:')
 
+/** The entry of the three failpoint events. A failpoint is a place at which a node is held until a fault strikes. */
 const failpoint: EventType = {
   did: 'reached the failpoint',
   recurs: false,
@@ -171,6 +172,7 @@ export function whyNeverBegins(fault: ExperimentFault, testnet: TestnetFacts): s
   return why ? `the next proposer cannot be picked: ${why}` : undefined
 }
 
+/** Returns why the calendar has no boundary of this name, with the fix; undefined when it has one. */
 function whyNoBoundary(name: string, { calendar = [] }: TestnetFacts): string | undefined {
   const entry = calendar.find(each => each.name === name)
   if (entry)
@@ -193,20 +195,21 @@ export function triggerText(fault: ExperimentFault, nodes: readonly RunNode[]): 
   return `${atMs > 0 ? `${span(atMs)} into` : 'at the start of'} stage ${stage.number}`
 }
 
+/** Describes a fault's `when` in words, such as `200 ms after miner-0 restarted`. */
 function whenText(fault: ExperimentFault, when: Trigger, nodes: readonly RunNode[]): string {
   const { after, height, event, delayMs, halt } = when
   const first = delayMs > 0 ? `${span(delayMs)} after` : 'when'
   const ended = after && `${after.fault} has ended`
   const awaited = event
     ? `${watchedText(fault, nodes, 'any node', 'one of')} ${isFailpoint(when) ? `is held ${failpointText(when)}` : eventTypes[event].did}`
-    : (aimText(when) ?? (height && `height ${height} is reached`))
+    : (boundaryWaitText(when) ?? (height && `height ${height} is reached`))
   const text = awaited ? `${first} ${awaited}${ended ? `, once ${ended}` : ''}` : ended && `${first} ${ended}`
   if (!halt) return text ?? ''
   const start = text ?? (delayMs > 0 && `after ${span(delayMs)}`)
   return start ? `${start}, and once its targets have halted` : 'when its targets have halted'
 }
 
-function aimText({ boundary, blocks = 0 }: Trigger): string | undefined {
+function boundaryWaitText({ boundary, blocks = 0 }: Trigger): string | undefined {
   if (boundary === undefined) return undefined
   const place = blocks === 0 ? 'at' : `${plural(Math.abs(blocks), 'block')} ${blocks < 0 ? 'before' : 'past'}`
   return `the chain is ${place} the next boundary of ${boundary}`

@@ -50,13 +50,13 @@ export interface ExperimentFault<Action = ActionValues> {
   readonly stage?: { readonly number: number; readonly atMs: number } | undefined
   readonly when?: Trigger | undefined
   readonly repetition?: Repetition | undefined
-  /** It is null for a fault that lasts until the end of the run. For a user's step, it is the timeout. */
+  /** The duration is null for a fault that lasts until the end of the run. For a user's step, it is the timeout. */
   readonly durationMs: number | null
   /**
    * The name of another testnet of the run, if the fault hits that testnet. Its action then does nothing in this one.
    */
   readonly elsewhere?: string
-  /** It is present if the fault is not in the file, and Trellis adds it because the testnet needs it. */
+  /** Present if the fault is not in the file, and Trellis has added it because the testnet needs it. */
   readonly isImplied?: true
   readonly select: Select
   readonly action: Action
@@ -137,4 +137,5 @@ export type TriggerEvent = (typeof triggerEvents)[number]
 export const isFailpoint = (when: Pick<Trigger, 'event'> | undefined): boolean =>
   when?.event === 'disk' || when?.event === 'log' || when?.event === 'function'
 
+/** What `heal.validators` may say about each kind of change of the validator set. */
 export const setChangeRules = ['forbidden', 'allowed', 'expected'] as const

@@ -1,6 +1,8 @@
 // The result of a check is a list of answers. Each answer is one sentence that is true (it passes), false (it fails) or
 // unknown (it is a doubt). The worst answer becomes the check's finding. This file also turns a failure into a doubt
-// when an excuse (excuses.ts) or a late machine explains it.
+// when an excuse (excuses.ts) or a late machine explains it. A failure is either a *proof*, which is a contradiction in
+// the record, or a broken *promise*, such as a missed time limit. A machine is *late* when it is too busy to run its
+// timers on time.
 
 import type { Doubt, Finding, FindingCause, Gap, Ground } from '../../api/results/verdict.ts'
 import type { BugSymptom, KnownBug } from '../../api/testnet/known-bugs.ts'
@@ -18,7 +20,10 @@ export interface Statement
   readonly text: string
   /** The time in which the cause of a failure lies. By default that is `at`, or else the whole run. */
   readonly arose?: TimeSpan
-  /** What a failure takes for granted. It is set if that is not the same for all answers of the check. */
+  /**
+   * The assumptions under which this is a failure, such as that the node kept its data (excuses.ts). A statement sets
+   * them if they differ from the defaults of its check.
+   */
   readonly premises?: readonly Premise[]
   /** The nodes that can have caused a failure, if they are not `nodes`. An empty list stands for any node. */
   readonly suspects?: readonly string[]

@@ -1,4 +1,6 @@
 // What a verdict says about the chain's calendar: the boundaries that the run crossed, and those that it did not reach.
+// The calendar lists the chain's periods and forks, and a *boundary* is the end of a period or the height or time of a
+// fork.
 
 import type { CalendarReport, Finding } from '../../api/results/verdict.ts'
 import { crossingsOf, type OwedBoundary, owedBoundaries, positionAt } from '../history/chain/boundaries.ts'
@@ -34,6 +36,7 @@ export function calendarReports(history: RunHistory): CalendarReport[] {
   })
 }
 
+/** Says how far away a boundary still was at the end of the run, and what the user can change to reach it. */
 function unreachedText(history: RunHistory, { boundary, isInReach }: OwedBoundary): string {
   const position = positionAt(history, history.lastRoundAt)
   const text = `${boundaryText(boundary)}, ${untilText(boundary, position)} after the end of the run`
@@ -50,8 +53,8 @@ function unreachedText(history: RunHistory, { boundary, isInReach }: OwedBoundar
 }
 
 /**
- * Returns the end of the sentence of a failure that began at a boundary, or whose node stands at one; empty for
- * any other.
+ * Returns a clause to append to the reason of a failure, if the chain or the failing node was at a boundary at that
+ * time. Otherwise it returns an empty text.
  */
 export function boundaryClause(history: RunHistory, { at, nodes: [node] = [] }: Pick<Finding, 'at' | 'nodes'>): string {
   const { calendar, blockIntervalMs } = history.record.testnet

@@ -1,4 +1,4 @@
-// What the first sentence of a pass must not leave out.
+// Builds the caveats of a passed run, which the judge appends to the verdict's one-sentence reason.
 
 import type { Verdict } from '../../api/results/verdict.ts'
 import { listed } from '../../foundation/text/listed.ts'
@@ -6,7 +6,10 @@ import { acceptedClause } from './gaps.ts'
 import { knownClause } from './known-bugs.ts'
 import { releaseClause } from './releases.ts'
 
-/** Returns the end of that sentence: the known bugs that the run met, and what it has not tested. */
+/**
+ * Returns clauses that each begin with a semicolon: on the releases that ran, the known bugs that the run met, and the
+ * promises and nodes that it has not tested. The text is empty if there is nothing to say.
+ */
 export function caveatsOf({ known = [], gaps = [], untestedNodes = [], releases = [] }: Partial<Verdict>): string {
   const absent = untestedNodes.length > 0 ? `; not tested: ${listed(untestedNodes.map(({ node }) => node))}` : ''
   return releaseClause(releases) + knownClause(known.map(({ symptom }) => symptom)) + acceptedClause(gaps) + absent

@@ -1,4 +1,6 @@
-// What the record shows of the effect of each fault. The module of a fault knows its counters.
+// Collects the *effect* of each fault, which is the evidence in the record that the fault reached its targets. The
+// module of each fault computes it from the fault's own counters. A *window* is a fault with the time in which it was
+// in force.
 
 import { required } from '../../foundation/required.ts'
 import type { FaultEffect } from '../faults/effect.ts'

@@ -30,7 +30,10 @@ import { watchedNodes } from '../model/triggers.ts'
 import { effectsOf } from './effects.ts'
 import { followsAgainAt } from './health.ts'
 
-/** Something that was done to a node in this time, and that is not one of the experiment's faults. */
+/**
+ * Something that was done to a node in this time, and that is not one of the experiment's faults. In the comments
+ * below, "it" is that event. A failure that it explains becomes a *doubt*, which makes the run inconclusive.
+ */
 export interface Excuse extends TimeSpan {
   readonly node: string
   /**
@@ -61,6 +64,7 @@ export type Premise = 'calm' | 'start' | 'disk' | 'chain' | 'threads'
 /** What the end of a process takes for granted, whether an exit or a panic shows it. */
 export const crashPremises: readonly Premise[] = ['start', 'threads']
 
+/** Returns all excuses of a run, except those for held threads (`longHolds`). */
 const listExcuses = oncePerHistory((history): Excuse[] => [
   ...recordedExcuses(history),
   ...unknownCommands(history),
@@ -71,6 +75,7 @@ const listExcuses = oncePerHistory((history): Excuse[] => [
   ...missedJumps(history),
 ])
 
+/** Returns excuses for interruptions, for the time that Trellis took to start a client, and for failed commands. */
 const recordedExcuses = ({ interruptions, launches, record, compiled, ended }: RunHistory): Excuse[] => [
   ...interruptions.flatMap((each): Excuse | [] => {
     const isAfterRecord = !beganInRecord(record, each)
@@ -332,7 +337,7 @@ export function findExcuse(history: RunHistory, premise: Premise, nodes: readonl
   }
 }
 
-/** Tells whether the other nodes stay connected, and keep the quorum, without the taken ones in this time. */
+/** Tells whether the other nodes stay connected, and keep the quorum, without the nodes `taken` in this time. */
 export function othersSuffice(history: RunHistory, taken: ReadonlySet<string>, time: TimeSpan): boolean {
   const sides = new Reachability(history.nodes, [], taken.union(history.stopped)).sides()
   const takesVotes = validatorSetsIn(history, time).some(weights => !taken.isDisjointFrom(weights))

@@ -1,4 +1,5 @@
-// Reports which types of generated transactions a run has exercised. It does not change the result.
+// Reports which types of generated transactions a run has exercised. It does not change the result. A *draft* is one
+// transaction or query that the generator has proposed.
 
 import type { ExercisedType } from '../../api/results/verdict.ts'
 import { generates } from '../faults/transactions/action.ts'

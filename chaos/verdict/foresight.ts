@@ -1,5 +1,6 @@
-// Predicts the gaps that will keep a run from passing, as far as they are certain before the first fault (ADR 11).
-// Each gap comes from the module of its check, and the judge's own rule decides whether it blocks.
+// Predicts the gaps that will keep a run from passing, as far as they are certain before the first fault (ADR 11). A
+// *gap* is a promise that the run cannot test, and it *blocks* a pass if one of the faults is meant to test that
+// promise. Each gap comes from the module of its check, and gaps.ts decides whether it blocks.
 
 import type { Lacks } from '../../api/abilities.ts'
 import { type Finding, findingIds, type Gap, type JudgedGap } from '../../api/results/verdict.ts'

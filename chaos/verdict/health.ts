@@ -45,16 +45,16 @@ export const startedUpAt = oncePerHistory(history => {
 })
 
 /** Returns for each node the times in which it was healthy. */
-export const healthOf = oncePerHistory(history => undisturbed(history, withWaits(history)))
+export const healthOf = oncePerHistory(history => undisturbedTimes(history, withUpstreamWaits(history)))
 
 /** Returns when each node owes its part in the next block. An ordinary delay may slow a chain, but must not stop it. */
 export const blocksOwed = oncePerHistory(history => {
   const ordinary = ordinaryDelays(history)
-  return ordinary.length > 0 ? undisturbed(history, withWaits(history), ordinary) : healthOf(history)
+  return ordinary.length > 0 ? undisturbedTimes(history, withUpstreamWaits(history), ordinary) : healthOf(history)
 })
 
-/** A wait for another chain is like a cut. */
-const withWaits =
+/** Returns a function that adds to a node's cuts the times in which its chain waited for another chain. */
+const withUpstreamWaits =
   ({ record }: RunHistory) =>
   (cuts: TimeSpan[]): TimeSpan[] =>
     unionOf([...cuts, ...(record.upstream?.waits ?? [])])
@@ -83,14 +83,14 @@ function ordinaryDelays({ windows, record: { testnet } }: RunHistory): FaultWind
 }
 
 /**
- * Returns when each node owes answers. It also owes them during a cut, and only the end of the cut disturbs it, unless
- * its answers may need a leader.
+ * Returns when each node must answer requests. A node must also answer during a partition, and gets time to recover
+ * only when that ends. But where an answer may need a leader, a node must answer only while it is healthy.
  */
 export const answersOwed = oncePerHistory(history =>
   // A command of the user may cut a node from its observer too.
   mayHaveLeader(history.record.testnet) || !can(history.record.testnet, 'linkRules')
     ? healthOf(history)
-    : undisturbed(history, cuts => cuts.map(({ to }) => ({ from: to - 1, to }))),
+    : undisturbedTimes(history, cuts => cuts.map(({ to }) => ({ from: to - 1, to }))),
 )
 
 /** A request that a node has answered. */
@@ -150,14 +150,14 @@ const paceOf = oncePerHistory(history => {
  * @param disturbing Returns the disturbances of a node that is cut off in the given times.
  * @param harmless The faults that disturb no node.
  */
-function undisturbed(
+function undisturbedTimes(
   history: RunHistory,
   disturbing: (cuts: TimeSpan[]) => TimeSpan[],
   harmless: readonly FaultWindow[] = [],
 ): Map<string, TimeSpan[]> {
   const run = { from: startedUpAt(history), to: history.lastRoundAt }
   const cutOff = cutOffSpans(history, run)
-  const touched = Map.groupBy(touches(history, harmless), ({ node }) => node)
+  const touched = Map.groupBy(timesUnderFaults(history, harmless), ({ node }) => node)
   return new Map(
     [...timelinesOf(history)].map(([name, timeline]) => {
       if (history.stopped.has(name) && timeline.answers.length === 0) return [name, []]
@@ -196,7 +196,10 @@ function probingOf({ record: { generator }, began, injecting }: RunHistory, name
  * Returns when faults touched each node. Every fault touches its targets, unless it only sends transactions or found
  * nothing to act on. A plain cut is left to `cutOffSpans`, and an upgrade to the timelines.
  */
-function touches(history: RunHistory, harmless: readonly FaultWindow[]): (Disturbance & { readonly node: string })[] {
+function timesUnderFaults(
+  history: RunHistory,
+  harmless: readonly FaultWindow[],
+): (Disturbance & { readonly node: string })[] {
   return history.record.windows.flatMap(window => {
     const compiled = history.compiled.get(window.fault)
     const effect = effectsOf(history).find(effect => effect.window.record === window)

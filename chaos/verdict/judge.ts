@@ -1,5 +1,7 @@
 // The judge runs all checks on the history of a run, and combines their findings into the verdict. It is a pure
-// function of the record. docs/how-it-works/verdicts.md defines what a verdict means.
+// function of the record. docs/how-it-works/verdicts.md defines what a verdict means. Each check returns *answers*,
+// which are sentences that pass, fail or are in doubt (answer.ts). An answer is *open* while a longer observation can
+// change it.
 
 import { can } from '../../api/abilities.ts'
 import { summarizeCoverage } from '../../api/observing/coverage.ts'

@@ -1,5 +1,6 @@
 // The one rule for `promises.knownBugs`: a failure that a listed bug explains does not fail the run, but its check is
-// not shown as passed either.
+// not shown as passed either. An *answer* is one sentence of a check's result, which passes, fails or is in doubt
+// (answer.ts).
 
 import { type KnownFind, MAX_EVIDENCE } from '../../api/results/verdict.ts'
 import { listsVersion } from '../../api/testnet/known-bugs.ts'

@@ -1,5 +1,6 @@
-// The gaps that follow from the file of a testnet. The judge adds them to those of its checks, and `plan`, `check` and
-// the search report them before anything runs.
+// The gaps that follow from the file of a testnet. A *gap* is a promise that a run cannot test, with the reason and the
+// fix. The judge adds these gaps to those of its checks, and `plan`, `check` and the search report them before anything
+// runs.
 
 import { can } from '../../api/abilities.ts'
 import type { Finding, FindingId, Gap } from '../../api/results/verdict.ts'

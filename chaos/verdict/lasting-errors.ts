@@ -1,4 +1,5 @@
-// The one rule for errors: a healthy node must not keep failing a request that it promises to serve (ADR 13).
+// The one rule for errors: a healthy node must not keep failing a request that it promises to serve (ADR 13). The
+// checks of the workload pass their requests to `judgeLastingErrors`, which looks for *streaks* of failures.
 
 import { isRateLimit } from '../../api/observing/observation.ts'
 import type { Operation } from '../../api/workload/operations.ts'

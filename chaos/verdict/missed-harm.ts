@@ -1,4 +1,5 @@
-// Judges harm that an experiment demands, such as a least depth of a reorg.
+// Judges a run in which the chain should have suffered, and did not. An experiment can demand such *harm*, for example
+// with `atLeast` on the depth of a reorg, or with finality that `stalls`.
 
 import { required } from '../../foundation/required.ts'
 import { onlySends } from '../faults/transactions/action.ts'

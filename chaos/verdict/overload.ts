@@ -1,4 +1,5 @@
-// What a verdict says about the machine on which its run took place.
+// Tells from a verdict whether the machine was too busy for its run. Such a machine is called *late*, because its
+// timers fire late.
 
 import type { Verdict } from '../../api/results/verdict.ts'
 

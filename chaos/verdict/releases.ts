@@ -9,7 +9,7 @@ import { versionsIn } from '../history/nodes/versions.ts'
 import type { RunRecord } from '../journal/record.ts'
 import { effectsOf } from './effects.ts'
 
-/** Returns one report for all nodes that have changed their release and shown the same. */
+/** Returns reports on the nodes that have changed their release. Nodes with the same evidence share one report. */
 export function releaseReports(history: RunHistory): ReleaseReport[] {
   const changed = effectsOf(history).flatMap(({ holds, window: { compiled } }) =>
     holds && compiled.traits.process === 'replace' && compiled.traits.release ? compiled.targets : [],

@@ -15,9 +15,9 @@ import { blocksAbove } from '../model/chain/convergence.ts'
 import type { CheckResult, Violation } from './answer.ts'
 
 export interface Setback extends Violation {
-  /** It is true if a new process came back with fewer final blocks, and false if a running process went back. */
+  /** True if a new process came back with fewer final blocks, and false if a running process went back. */
   readonly isRestart: boolean
-  /** It is false if only one sample shows the setback, because that sample may have been recorded out of order. */
+  /** False if only one sample shows the setback, because that sample may have been recorded out of order. */
   readonly isCertain: boolean
 }
 
@@ -49,6 +49,9 @@ export function datedByRestart(history: RunHistory, result: CheckResult): CheckR
   return { ...result, answers }
 }
 
+/**
+ * Yields the setbacks of one node in order. A running process's setback is certain once the next sample shows it too.
+ */
 function* setbacksIn(
   history: RunHistory,
   { name, processes, damagedAt, partlyEnded }: NodeTimeline,

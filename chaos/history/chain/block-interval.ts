@@ -1,4 +1,6 @@
-// Measures the mean time between blocks, and compares it with the one that the testnet's file declares. Pure.
+// Measures the mean time between blocks, and compares it with the one that the testnet's file declares. A *round* is
+// one sample of every node, and a *wait* is the time from one new head to the next. In a *lottery*, such as proof of
+// work, blocks come at random times. Pure.
 
 import { poissonAtLeast, poissonAtMost } from '../../../foundation/math/significance.ts'
 import { required } from '../../../foundation/required.ts'
@@ -32,11 +34,11 @@ export interface MeasuredInterval {
   /** The standard error of the mean, as a share of it. */
   readonly error: number
   readonly blocks: number
-  /** How often a new head was seen. Several blocks may come between two rounds. */
+  /** The number of waits. It may be less than `blocks`, because several blocks may come between two rounds. */
   readonly waits: number
   /**
-   * It is true if the chain promises no schedule, and the waits are not too even for a lottery. A small `error` may
-   * then be chance.
+   * True if the chain promises no schedule, and the waits are not too even for a lottery. A small `error` may then be
+   * chance.
    */
   readonly mayBeLottery: boolean
 }

@@ -1,5 +1,5 @@
-// The blocks of all branches as one tree, built from the samples, the events and the results that the workload has
-// read.
+// Builds one tree of the blocks of all branches, from the samples, the events and the results that the workload has
+// read. The checks of reads and transactions use it to tell which blocks descend from which.
 
 import { hashKey } from '../../../api/values/hash.ts'
 import { required } from '../../../foundation/required.ts'
@@ -19,6 +19,7 @@ export interface TreeBlock {
   fork?: TreeBlock | undefined
 }
 
+/** The blocks of all branches at one height. */
 interface Level {
   readonly height: number
   /** The newest block of each branch at this height. For a branch that skips the height, it is a lower block. */
@@ -69,6 +70,7 @@ export const blockTreeOf = oncePerHistory(history => {
   return { blocks, levels, find, get, between, at }
 })
 
+/** Creates a block without parent or children, which is therefore its own tip. */
 function leaf(height: number, results?: ReadBlock): TreeBlock {
   const block = { height, results } as TreeBlock
   block.tip = block

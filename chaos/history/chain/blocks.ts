@@ -1,4 +1,6 @@
 // The blocks of a run: by which node and between which times each was made, when each node received it, and its parent.
+// The sources are the nodes' `block` events and the rounds. A *round* is one sample of every node, and each sample
+// lists the node's newest blocks. The *final chain* is the chain of the highest head at the end of the run.
 
 import type { BlockRef } from '../../../api/observing/observation.ts'
 import { required } from '../../../foundation/required.ts'
@@ -46,6 +48,7 @@ export interface BlockHistory {
 }
 
 type BlockReport = { readonly node: string; readonly event: EventOf<'block'> }
+/** A node's chain as one sample showed it. */
 type Sighting = NodeChain & { readonly seenAt: number }
 
 const receivedAt = ({ event }: BlockReport): number => event.receivedAt ?? event.at
@@ -65,9 +68,9 @@ export class BlockLog {
   readonly #reports = new Map<string, BlockReport[]>()
   /** What the chains of the samples say about each block. `first` is the chain that listed the block first. */
   readonly #listings = new Map<string, { readonly first: Sighting; height: number; parent?: string | undefined }>()
-  readonly #views = new Map<string, Sighting[]>()
-  /** The highest head of the first answers. */
-  #oldHeight: number | undefined
+  readonly #sightingsByNode = new Map<string, Sighting[]>()
+  /** The highest head in the first round with answers. Blocks up to this height were made before the samples began. */
+  #initialHeight: number | undefined
 
   constructor(nodes: readonly RunNode[]) {
     const by = (field: 'name' | 'peerId' | 'validator') =>
@@ -75,6 +78,7 @@ export class BlockLog {
     this.#makers = new Map([...by('name'), ...by('peerId'), ...by('validator')])
   }
 
+  /** Adds new events and rounds, and updates `history` in place. */
   add(reports: readonly BlockReport[], rounds: readonly RunRound[]): void {
     const { known, parents, heights } = this.history
     const changed = new Set(reports.map(({ event }) => event.hash))
@@ -82,10 +86,10 @@ export class BlockLog {
     let earliest = Number.POSITIVE_INFINITY
     for (const round of rounds)
       for (const view of round.views) {
-        this.#oldHeight ??= highestHead(round)
-        const sightings = this.#views.getOrInsert(view.name, [])
+        this.#initialHeight ??= highestHead(round)
+        const sightings = this.#sightingsByNode.getOrInsert(view.name, [])
         // Most rounds show the same chain as the one before, as the same list.
-        if (sightings.at(-1)?.recent !== view.recent) for (const hash of this.#list(view)) changed.add(hash)
+        if (sightings.at(-1)?.recent !== view.recent) for (const hash of this.#addListedBlocks(view)) changed.add(hash)
         // The age of an answer may date it before the previous one, and a search by time needs them in order.
         sightings.splice(sightings.findLastIndex(({ seenAt }) => seenAt <= view.seenAt) + 1, 0, view)
         earliest = Math.min(earliest, view.seenAt)
@@ -98,12 +102,12 @@ export class BlockLog {
       const parent = listing?.parent ?? reported?.parent
       if (parent !== undefined) parents.set(hash, parent)
       heights.set(hash, Math.max(listing?.height ?? 0, reported?.height ?? 0))
-      if (all) known.set(hash, this.#derive(hash, all, listing?.first))
+      if (all) known.set(hash, this.#deriveFacts(hash, all, listing?.first))
     }
   }
 
   /** Notes the blocks of a chain, and yields their hashes. */
-  *#list(view: Sighting): Generator<string> {
+  *#addListedBlocks(view: Sighting): Generator<string> {
     for (const [depth, hash] of view.recent.entries()) {
       const height = heightAtDepth(view, depth)
       // An earlier list has shown the rest of this one.
@@ -116,19 +120,20 @@ export class BlockLog {
     }
   }
 
-  #derive(hash: string, all: readonly BlockReport[], listing: Sighting | undefined): BlockFacts {
+  /** Computes the facts of a block from all events about it, and from the first sample that listed it. */
+  #deriveFacts(hash: string, all: readonly BlockReport[], listing: Sighting | undefined): BlockFacts {
     const ofMaker = all.find(({ event }) => event.from === 'self')
     const first = ofMaker ?? all.reduce((a, b) => (receivedAt(b) < receivedAt(a) ? b : a))
     const { parent, height, delayMs } = first.event
     const producer = all.find(({ event }) => event.producer)?.event.producer ?? ''
     const maker = ofMaker?.node ?? this.#makers.get(producer)
     const isListedFirst = !ofMaker && listing !== undefined && listing.seenAt < receivedAt(first)
-    const [witness, seenAt] = isListedFirst ? [listing.name, listing.seenAt] : [first.node, receivedAt(first)]
+    const [firstNode, seenAt] = isListedFirst ? [listing.name, listing.seenAt] : [first.node, receivedAt(first)]
     const lackedAt = (node: string): number =>
-      height <= (this.#oldHeight ?? 0)
+      height <= (this.#initialHeight ?? 0)
         ? Number.NEGATIVE_INFINITY
-        : lastSeenBelow(this.#views.get(node) ?? [], height, seenAt)
-    const notBefore = ofMaker ? seenAt : Math.min(lackedAt(witness), lackedAt(maker ?? witness))
+        : lastSeenBelow(this.#sightingsByNode.get(node) ?? [], height, seenAt)
+    const notBefore = ofMaker ? seenAt : Math.min(lackedAt(firstNode), lackedAt(maker ?? firstNode))
     const stampedAt = receivedAt(first) - delayMs
     const latestFirst = all.toSorted((a, b) => receivedAt(b) - receivedAt(a))
     const arrivals = new Map(latestFirst.map(report => [report.node, receivedAt(report)]))
@@ -222,8 +227,8 @@ export function recordedHeights(chain: ReadonlyMap<number, string>): (height: nu
 }
 
 /**
- * Returns the time from each block of the final chain in a span back to its parent. With `whole`, the parent must be in
- * the span too.
+ * Returns the milliseconds since its parent for each block of the final chain that was made in `time`. With `whole`, it
+ * is the parent that must have been made in `time`.
  */
 export function blockGaps(history: SeenChain, time: TimeSpan, whole?: 'whole'): number[] {
   // The estimated time of a block may lie before that of its parent. That must not make the next gap longer.

@@ -1,5 +1,6 @@
 // The boundaries of the chain's calendar that a run has crossed, and those that it must still cross after its last
-// fault (ADR 21).
+// fault (ADR 21). A *boundary* is the end of a period, such as an epoch, or the height or time of a fork. Each period
+// or fork is one *entry* of the calendar.
 
 import {
   BOUNDARY_BLOCKS,
@@ -25,7 +26,7 @@ export interface Crossing {
   readonly at: number
 }
 
-/** The next boundary of an entry after the last fault. */
+/** The first boundary of an entry after the last fault. The run waits for it if it is near enough. */
 export interface OwedBoundary {
   readonly boundary: Boundary
   /** Whether it is near enough for the run to wait for it. */

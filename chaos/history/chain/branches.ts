@@ -1,4 +1,6 @@
-// Decides whether a node was on the branch of a block when it answered a query.
+// Decides whether a node was on the branch of a block when it answered a query. Samples show a node's head only now and
+// then, so these functions work with a *range*: all heads that the node can have had in a span of time
+// (head-ranges.ts).
 
 import type { Operation } from '../../../api/workload/operations.ts'
 import type { RunHistory } from '../history.ts'
@@ -8,8 +10,8 @@ import { type HeadRange, headRangesOf, indexWithinMs } from './head-ranges.ts'
 type Query = Pick<Operation, 'node' | 'start' | 'end'>
 
 /**
- * Returns the heads that the node can have had from `indexWithin` before a query until its end. An index has as much
- * time to forget a block as to learn one.
+ * Returns the heads that the node can have had from `promises.indexWithin` before a query until its end. A node's index
+ * of transactions may take that long to add a new block, and as long to remove a reverted one.
  */
 export const indexRangeOf = (history: RunHistory, { node, start, end }: Query): HeadRange =>
   headRangesOf(history)(node, start - indexWithinMs(history.record.testnet), end)
@@ -19,8 +21,8 @@ const mayBuildOn = (head: TreeBlock, block: TreeBlock): boolean =>
   block.height <= head.height && (sharedBlock(head, block) ?? block) === block
 
 /**
- * Tells whether the node showed a chain with the block at the time of a query. Nodes without a range get the benefit of
- * the doubt.
+ * Tells whether the node showed a chain with the block at the time of a query. It also returns true if no head of the
+ * node is known for that time.
  */
 export function wasOnBranch(history: RunHistory, { node, start, end }: Query, block: TreeBlock): boolean {
   const { heads } = headRangesOf(history)(node, start, end)

@@ -14,7 +14,7 @@ export function roundText({ height, round, step, awaits = 'vote', missing = [] }
   return `height ${height}, round ${round}${step ? `, ${step}` : ''}${lack}`
 }
 
-/** Returns one line for each group of nodes that report the same. */
+/** Returns one line for each group of nodes that report the same consensus round. */
 export function roundLines(
   nodes: readonly { readonly name: string; readonly consensus?: ConsensusRound | undefined }[],
 ): string[] {

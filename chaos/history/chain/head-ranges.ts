@@ -1,5 +1,6 @@
 // Computes which heads a node can have had in a span of time. Only samples and events show its head, and both come
-// late, so the checks of reads and lookups must accept a whole range of heads.
+// late, so the checks of reads and lookups must accept a whole range of heads. An *answer* is a sample in which the
+// node gave its status, and a *round* is one sample of every node.
 
 import { can } from '../../../api/abilities.ts'
 import { UNKNOWN_SENDER, UNSEEN } from '../../../api/observing/observation.ts'
@@ -41,6 +42,7 @@ export interface HeadRange {
   readonly wasSlowed: boolean
 }
 
+/** The range of a node whose head is not known at all. */
 const anywhere: HeadRange = {
   floor: undefined,
   heads: [],
@@ -56,14 +58,20 @@ const anywhere: HeadRange = {
 export const indexWithinMs = (testnet: TestnetFacts): number =>
   testnet.indexWithin === undefined ? respondsWithinMs(testnet) : milliseconds(testnet.indexWithin)
 
-/** Returns a function that gives the range of a node in a time. Light nodes, attackers and twins can be anywhere. */
+/**
+ * Returns a function that gives the range of a node between two times. For light nodes, attackers and twins it gives
+ * `anywhere`.
+ */
 export const headRangesOf = oncePerHistory(history => {
   const finders = new Map(history.full.map(node => [node, rangeFinder(history, node)]))
   return (node: string, from: number, to: number): HeadRange => finders.get(node)?.(from, to) ?? anywhere
 })
 
-/** The facts that all nodes share. */
-const networkOf = oncePerHistory(({ rounds, events, blocks, record }) => {
+/**
+ * Returns the facts that the ranges of all nodes need. `isPolled` means that the nodes' blocks were found by polling,
+ * which can miss a short-lived block.
+ */
+const sharedFactsOf = oncePerHistory(({ rounds, events, blocks, record }) => {
   let highest = 0
   const highestByRound = rounds.map(round => {
     highest = Math.max(highest, highestHead(round))
@@ -77,10 +85,11 @@ const networkOf = oncePerHistory(({ rounds, events, blocks, record }) => {
   return { highestByRound, earliestByHeight, isPolled, heads: Map.groupBy(events('head'), ({ node }) => node) }
 })
 
+/** Returns a function that computes, and caches, the range of one node between two times. */
 function rangeFinder(history: RunHistory, node: string): (from: number, to: number) => HeadRange {
   const { readLag = 1, finality } = history.record.testnet
   const { answers, stops, partlyEnded, slowed } = timelineOf(history, node)
-  const { highestByRound, earliestByHeight, isPolled, heads } = networkOf(history)
+  const { highestByRound, earliestByHeight, isPolled, heads } = sharedFactsOf(history)
   const tree = blockTreeOf(history)
   const events = (heads.get(node) ?? []).map(({ event }) => event).sort((a, b) => a.at - b.at)
   const eventsUpTo = (time: number): number => lastIndexUpTo(events, ({ at }) => at, time) + 1
@@ -90,6 +99,8 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
   // time.
   const reports = Map.groupBy(events, ({ hash }) => hash)
   let latest = -Infinity
+  // For each answer, the time by which the node certainly had that head. While a sidecar reads new blocks, it shows
+  // them with the time of its previous poll. Their events have the true time.
   const hadBy = answers.map(({ at, status: { head, startedAt } }, index) => {
     const isNew = index > 0 && head.hash !== required(answers[index - 1], 'answer', index - 1).status.head.hash
     const reportedAt = reports.get(head.hash)?.find(event => event.at >= startedAt)?.at
@@ -108,8 +119,9 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
   }
 
   /**
-   * Returns the range from the answer with the index `first` to the one with `last`. An end of the process after the
-   * answer `soon` cannot explain anything.
+   * Returns the range from the answer with the index `first` to the one with `last`. The answer `soon` lies between
+   * them, and was certainly given after the span. So a stop or a restart after that answer cannot have affected the
+   * span.
    */
   function rangeOf(first: number, soon: number, last: number): HeadRange {
     const seen = answers.slice(first, last + 1)
@@ -150,6 +162,7 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
   }
 
   const byAnswers = new Map<string, HeadRange>()
+  /** Picks the answers that enclose a span, with margins for clocks and late polls, and returns their range. */
   function rangeIn(from: number, to: number): HeadRange {
     const first = lastIndexUpTo(hadBy, at => at, from - CLOCK_MS)
     if (first < 0) return anywhere

@@ -1,4 +1,4 @@
-// How many blocks each node reverted.
+// Finds the deepest reorg of each node in a part of a run, from its samples and its `reorg` events.
 
 import type { BlockRef } from '../../../api/observing/observation.ts'
 import { required } from '../../../foundation/required.ts'

@@ -16,8 +16,8 @@ export interface EmptySlot {
 }
 
 /**
- * Returns how far a block is below another. Where epochs follow the clock, that is in slots, because heights
- * fall behind.
+ * Returns the number of blocks from `lower` up to `upper`. On a chain that promises `blocks: duties`, epochs follow the
+ * clock, so it counts slots, including the empty ones.
  */
 export function distance({ record, blocks, blocksBetween }: RunHistory, upper: BlockRef, lower: BlockRef): number {
   const heights = blocksBetween(lower.height, upper.height)

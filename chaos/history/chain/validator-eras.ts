@@ -21,46 +21,52 @@ export interface ValidatorEra {
   readonly weights: Weights
 }
 
+/** One set with its first height, as one or more nodes have reported it. */
 interface SetReport extends Omit<ValidatorEra, 'toHeight'> {
-  /** The nodes that have not taken the report back, each with its highest head under it. */
+  /** The nodes that have not replaced this report by a contradicting one, each with its highest head under this set. */
   readonly heads: Map<string, number>
 }
 
 /** Collects the sets that nodes report, as their samples come. */
 export class EraLog {
   readonly #testnet: RunRecord['testnet']
-  readonly #names: ReadonlyMap<string | undefined, string>
+  readonly #nameByKey: ReadonlyMap<string | undefined, string>
   readonly #reports = new Map<string, SetReport>()
-  readonly #current = new Map<string, SetReport>()
+  readonly #currentByNode = new Map<string, SetReport>()
   /** The nodes of a large testnet share their lists, so each list is read once. */
   readonly #byList = new Map<unknown, { readonly weights: Weights; readonly number: number }>()
+  /** The distinct sets by their content, each with a serial number. */
   readonly #byText = new Map<string, { readonly weights: Weights; readonly number: number }>()
 
   constructor(testnet: RunRecord['testnet']) {
     this.#testnet = testnet
-    this.#names = new Map(testnet.nodes.map(({ name, validator }) => [validator, name]))
+    this.#nameByKey = new Map(testnet.nodes.map(({ name, validator }) => [validator, name]))
   }
 
+  /** Notes the set in a sample, if it has one, and how far the node's head has come under its current set. */
   add({ node, at, status }: Omit<Sample, 'round'>): void {
     if (!status) return
     if (status.validators) {
       const { fromHeight, members } = status.validators
       const { weights, number } = this.#byList.getOrInsertComputed(members, () => {
         const voters = members.filter(({ weight }) => weight > 0)
-        const weights = new Map(voters.map(({ key, weight }) => [this.#names.get(key) ?? key, weight]))
+        const weights = new Map(voters.map(({ key, weight }) => [this.#nameByKey.get(key) ?? key, weight]))
         return this.#byText.getOrInsert(`${[...weights].sort()}`, { weights, number: this.#byText.size })
       })
       const first = { fromHeight, at: status.validatorsAt ?? at, weights, heads: new Map() }
-      this.#switch(node, this.#reports.getOrInsert(`${fromHeight} ${number}`, first))
+      this.#setCurrentReport(node, this.#reports.getOrInsert(`${fromHeight} ${number}`, first))
     }
-    const heads = this.#current.get(node)?.heads
+    const heads = this.#currentByNode.get(node)?.heads
     heads?.set(node, Math.max(heads.get(node) ?? 0, status.head.height))
   }
 
-  /** A new report replaces what the node has said about its heights, as after a reorg. */
-  #switch(node: string, report: SetReport): void {
-    const old = this.#current.get(node)
-    this.#current.set(node, report)
+  /**
+   * Makes a report the node's current one. If the set differs from the node's previous one, the previous report no
+   * longer counts for the heights of the new one, as after a reorg.
+   */
+  #setCurrentReport(node: string, report: SetReport): void {
+    const old = this.#currentByNode.get(node)
+    this.#currentByNode.set(node, report)
     if (!old || old.weights === report.weights) return
     if (report.fromHeight <= old.fromHeight) old.heads.delete(node)
     else old.heads.set(node, Math.min(old.heads.get(node) ?? 0, report.fromHeight - 1))

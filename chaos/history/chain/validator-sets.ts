@@ -1,5 +1,6 @@
 // The one place to ask who the validators are, at a height or at a time. The chain's own set counts, with validators
-// that have no node. The weights of the file count only if no node has reported a set (ADR 10).
+// that have no node. The weights of the file count only if no node has reported a set (ADR 10). An *era* is the range
+// of heights that one set signs, and a *term* is the span of time in which it does so.
 
 import { highestHead, type SampleRound } from '../../model/chain/convergence.ts'
 import { votingPower, type Weights, weightsOf } from '../../model/chain/quorum.ts'
@@ -31,7 +32,10 @@ type Terms = Pick<SetHistory, 'terms'>
 const eraIndexAt = (eras: readonly ValidatorEra[], height: number): number =>
   lastIndexUpTo(eras, ({ fromHeight }) => fromHeight, height)
 
-/** Returns the terms of a run. In each round, the block after the highest head decides. */
+/**
+ * Returns the terms of a run. At the time of each round of samples, the set in office is the one that signs the block
+ * after the highest head.
+ */
 export function termsOf(
   testnet: TestnetFacts,
   eras: readonly ValidatorEra[],

@@ -1,4 +1,5 @@
-// Decides which nodes have halted for an upgrade. The runner and the judge both read it from the record (ADR 21).
+// Decides which nodes have halted for an upgrade. The runner and the judge both read it from the record (ADR 21). A
+// *swap* is the time in which a fault gives a node another build, and an *answer* is a sample with a status.
 
 import { PANIC_ALARM } from '../../../api/client/alarm.ts'
 import { required } from '../../../foundation/required.ts'
@@ -85,7 +86,9 @@ interface SampledStatus {
 /** A problem, a panic or an exit with which a node may have announced its halt. */
 interface Sign {
   readonly at: number
+  /** The text of the problem, the panic or the reason of the exit. */
   readonly words: string
+  /** The sign is an exit of the process. `isClean` then means exit code 0. */
   readonly isEnd?: boolean
   readonly isClean?: boolean
 }
@@ -118,7 +121,7 @@ function climbsOf(
   })
 }
 
-/** Returns the problems that the node reported, its panics, and the ends that it made itself, in order. */
+/** Returns the problems that the node reported, its panics, and its exits that nobody asked for, in order. */
 function signsOf({ events, exits = [] }: RunRecord, node: string, answers: readonly SampledStatus[]): Sign[] {
   const signs: Sign[] = [
     ...answers.flatMap(({ at, status }) => (status.problem ? { at, words: status.problem } : [])),
@@ -147,8 +150,8 @@ const hitsOf = (
     .sort((a, b) => a.from - b.from)
 
 /**
- * Returns whether a sign shows a halt. It does if it has the words of a halt and its height, or if it is a clean exit
- * at one of the last two blocks.
+ * Returns whether a sign shows a halt at this height. It does if its text matches `haltMessage` and names the height,
+ * or if it is a clean exit at one of the last two blocks.
  */
 function showsHalt(
   sign: Sign,

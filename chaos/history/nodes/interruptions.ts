@@ -22,6 +22,9 @@ export function readInterruptions(record: RunRecord): Interruption[] {
   })
 }
 
+/**
+ * This and the next text name who interrupted a node: a failed sidecar or tracer, or the kernel's out-of-memory killer.
+ */
 const DEFECT = 'an error of Trellis'
 const NO_MEMORY = 'the kernel'
 
@@ -87,8 +90,8 @@ export const interruptionStops = (record: RunRecord, interruptions: readonly Int
     }))
 
 /**
- * Returns the times in which a process may end badly, because it was stopped from outside or has lost another
- * container.
+ * Returns the times in which a bad exit of a node's process is not a crash, because the process was stopped from
+ * outside or has lost another container.
  */
 export const takenSpans = (interruptions: readonly Interruption[]): TimeSpan[] =>
   interruptions

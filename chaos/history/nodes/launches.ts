@@ -1,4 +1,5 @@
-// The times in which a node was free to run again, and Trellis had not yet started the program of its client.
+// Finds the times after a kill or restart in which a node was free to run again, but Trellis had not yet started the
+// program of its client. The time limit of the heal begins only after them.
 
 import { SERVICE_ROLE } from '../../../api/testnet/roles.ts'
 import type { RunRecord } from '../../journal/record.ts'

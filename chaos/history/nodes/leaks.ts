@@ -1,4 +1,5 @@
-// Finds the figures of nodes and services that grow with each repetition of a fault.
+// Finds possible leaks: figures of nodes and services, such as memory or open files, that grow with each repetition of
+// a fault.
 
 import { required } from '../../../foundation/required.ts'
 import { listed } from '../../../foundation/text/listed.ts'

@@ -48,6 +48,7 @@ export const withoutAbsent = (names: readonly string[], newcomers: ReadonlyMap<s
 
 type AnsweredRound = SampleRound & { readonly digests: ReadonlyMap<string, Pick<StatusDigest, 'startedAt'>> }
 
+/** Tracks the progress of all newcomers through the rounds. A round is one sample of every node. */
 export class Newcomers {
   readonly #byName: Map<string, Newcomer>
 
@@ -89,6 +90,10 @@ export class Newcomers {
   }
 }
 
+/**
+ * Returns a newcomer's progress after a round in which it showed the chain `view`. `others` are the chains of the nodes
+ * that already take part.
+ */
 function progressAfter(
   { answeredAt, startedAt, restartedAt, height }: Newcomer,
   view: NodeChain,

@@ -25,7 +25,10 @@ export function processLines(...histories: RunHistory[]): readonly string[] {
   return firstLines(lines, MAX_PROCESS_LINES)
 }
 
-/** Returns the ends, the starts and the watches of processes, in no order. Each text continues the name of its node. */
+/**
+ * Returns what happened to processes, in no order: ends, starts, holds at failpoints and the start of tracing. Each
+ * text continues the name of its node.
+ */
 export const processEntries = (history: RunHistory): { at: number; node: string; text: string; exit?: NodeExit }[] => [
   ...(history.record.exits ?? []).map(exit => ({ node: exit.node, at: exit.at, text: endLine(exit), exit })),
   ...clientStarts(history).map(({ node, event }) => ({ node, at: event.at, text: clientStartText(event) })),
@@ -49,6 +52,7 @@ function watchLines({ record }: RunHistory) {
   return [...new Map(lines.map(line => [`${line.node} ${line.at}`, line])).values()]
 }
 
+/** Says how a process ended and who asked for that, as words that follow the name of its node. */
 function endLine(exit: NodeExit): string {
   if (exit.isConsequence) return `${exit.reason} (after it lost another process to a fault)`
   if (!exit.askedBy) return `${exit.reason} (not asked for)`

@@ -1,5 +1,5 @@
 // What the runner and the judge both need to know about services, which are programs beside the chain such as an
-// indexer. Pure.
+// indexer. A *reading* is one poll of a service's progress, which is compared with the chain of one node. Pure.
 
 import { SERVICE_ROLE } from '../../../api/testnet/roles.ts'
 import { shortHash } from '../../../api/values/hash.ts'

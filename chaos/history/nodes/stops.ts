@@ -1,4 +1,5 @@
-// What faults did to the processes of nodes, also where they reached only some of their targets.
+// Lists when faults killed, paused or restarted the process of each node. That includes faults that reached only some
+// of their targets.
 
 import type { FaultWindow, RunRecord } from '../../journal/record.ts'
 import type { TimeSpan } from '../../model/network/connectivity.ts'

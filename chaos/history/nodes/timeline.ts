@@ -16,7 +16,7 @@ import { takenSpans } from './interruptions.ts'
 import { nodesNeeding } from './services.ts'
 import type { ProcessStop } from './stops.ts'
 
-/** One answer of a node, with its chain. */
+/** A sample in which a node gave its status, with the chain that it had then. */
 export interface NodeAnswer {
   readonly at: number
   /** The index of the answer's round in `RunHistory.rounds`. */
@@ -109,6 +109,7 @@ type TraitTest = (traits: FaultTraits) => unknown
 const losing = (what: FaultTraits['loses']) => (traits: FaultTraits) => traits.loses === what
 const endsOneProcess: TraitTest = ({ oneProcess }) => oneProcess?.does === 'kill' || oneProcess?.does === 'restart'
 
+/** Builds the timeline of one node from its answers, its exits and the faults that targeted it. */
 function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): NodeTimeline {
   const { record, compiled, halts } = history
   const ofNode = <T extends { readonly node: string }>(all: readonly T[]): T[] =>
@@ -123,7 +124,8 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
     const wipedAt = hits(losing('chain')).find(at => at > from)
     return { from, to: wipedAt ?? answers.find(({ status }) => status.startedAt > from)?.at ?? Infinity }
   })
-  // The service may need time to start, and only the node's next answer shows that it has.
+  // The times in which a fault hit a service that the node needs. The service may need time to start, and only the
+  // node's next answer shows that it has.
   const unserved = record.windows.flatMap(({ fault, targets, plannedStart: from, injectedAt, endedAt }) => {
     if (!nodesNeeding(record.testnet, targets)?.includes(name)) return []
     const { outage } = required(compiled.get(fault), 'fault', fault)
@@ -205,9 +207,9 @@ export function mayHaveLostWrites({ answers, lossOfWrites }: NodeTimeline, { fro
 }
 
 /**
- * Groups the answers by process, and finds out why each process has started. Each end starts one process, which no
- * sample may have seen. So a process belongs to the end that is nearest to its start, and later processes belong to
- * later ends.
+ * Groups the answers by process, and finds out why each process has started. An *end* is a kill, a restart or an
+ * allowed exit. Each end starts one process, which no sample may have seen. So a process belongs to the end that is
+ * nearest to its start, and later processes belong to later ends.
  */
 function processesOf(
   answers: readonly NodeAnswer[],

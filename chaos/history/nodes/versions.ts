@@ -3,7 +3,7 @@
 import type { RunHistory } from '../history.ts'
 import { oncePerHistory } from '../once.ts'
 
-/** Returns for each node the versions that it reported, each with the time from which it did. */
+/** Returns, for each node, the versions that it reported, each with the time of its first report. */
 const releasesOf = oncePerHistory(({ record }) => {
   const releases = new Map<string, { at: number; version: string }[]>()
   for (const { node, at, status } of record.samples) {

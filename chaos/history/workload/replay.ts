@@ -1,5 +1,6 @@
 // Replays the blocks: computes the value of each key after each block of each branch, from the effects of the
-// transactions (ADR 13). The judge compares the nodes' reads with these values.
+// transactions (ADR 13). The judge compares the nodes' reads with these values. A *key* names one value of the chain's
+// state, such as a balance.
 
 import type { StateChange } from '../../../api/workload/operations.ts'
 import { required } from '../../../foundation/required.ts'
@@ -19,6 +20,7 @@ export interface BaseValue {
   readonly value?: string | null
 }
 
+/** The value of a key is `base` plus `added`. So two states with the same unknown base can still be compared. */
 export interface KeyState {
   readonly base: BaseValue
   readonly added: bigint
@@ -29,6 +31,7 @@ export interface KeyState {
 /** A part of the block tree in which all effects are known. It maps each key to the state with which it began. */
 type Stretch = Map<string, KeyState>
 
+/** The state of a key after a block that changed it. */
 interface Version extends KeyState {
   readonly block: TreeBlock
   readonly height: number
@@ -94,10 +97,10 @@ export class StateReplay {
         const shown = result.changes
         const declared = declaredEffects(history, block, result)?.changes
         if (!shown && !declared) this.#stretches.set(block, new Map())
-        for (const change of shown ?? []) this.#apply(block, change, result.id)
+        for (const change of shown ?? []) this.#applyChange(block, change, result.id)
         // A wallet shows only the keys that it knows, and a team's program may have others.
         for (const change of declared ?? [])
-          if (!shown?.some(({ key }) => key === change.key)) this.#apply(block, change, result.id)
+          if (!shown?.some(({ key }) => key === change.key)) this.#applyChange(block, change, result.id)
       }
       if (this.#stretches.get(block) !== before) this.#breaks.push(block)
     }
@@ -132,17 +135,24 @@ export class StateReplay {
     return required(this.#stretches.get(block), 'the stretch of the block at height', block.height)
   }
 
-  #apply(block: TreeBlock, change: StateChange, by: string): void {
+  /** Stores the state of a key after a change by the transaction `by`. Keys that are not replayed are ignored. */
+  #applyChange(block: TreeBlock, change: StateChange, by: string): void {
     const versions = this.#versions.get(change.key)
     if (!versions) return
     const { base, added } =
-      'add' in change ? this.#sum(block, change) : { base: 'set' in change ? { value: change.set } : {}, added: 0n }
+      'add' in change
+        ? this.#stateAfterAdding(block, change)
+        : { base: 'set' in change ? { value: change.set } : {}, added: 0n }
     // No node may show the state in the middle of a block.
     if (versions.at(-1)?.block === block) versions.pop()
     versions.push({ base, added, by, block, height: block.height, stretch: this.#stretchOf(block) })
   }
 
-  #sum(block: TreeBlock, { key, add }: { key: string; add: string }): KeyState {
+  /**
+   * Returns the state of a key after an addition. The state becomes unknown if the old value is not a number, or if the
+   * key may have paid a fee that the receipt does not show.
+   */
+  #stateAfterAdding(block: TreeBlock, { key, add }: { key: string; add: string }): KeyState {
     const { base, added } = this.stateAt(key, block)
     this.amounts.add(key)
     const isUnknown = (this.#hidesFees && BigInt(add) <= 0n) || (base.value && amountIn(base.value) === undefined)

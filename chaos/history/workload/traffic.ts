@@ -32,6 +32,7 @@ interface Transit extends Readonly<Record<WaitStage, number>> {
 export const hasFinality = ({ record, rounds }: RunHistory): boolean =>
   isFinalByVotes(record.testnet.finality) || (record.testnet.finality === 'reported' && highestFinalized(rounds) > 0)
 
+/** Returns the times of each transaction that the workload sent, without the losers of deliberate conflicts. */
 const transitsOf = oncePerHistory((history): Transit[] => {
   const workload = workloadOf(history)
   const { log, chain, includedIn } = workload
@@ -80,10 +81,11 @@ function conflictLosers({ log, includedIn }: WorkloadHistory): Set<TransactionFa
 }
 
 /**
- * Returns the percentiles of the time until a stage. A percentile is open if it depends on transactions that have not
- * arrived, and those count with the time that they have waited so far. Some transactions are always on their way when a
- * run ends. So those that were sent less than the longest measured time before `endsAt` can raise a percentile, but do
- * not leave it open.
+ * Returns the median and the 99th percentile of the time from sending until a stage, or undefined without any
+ * transaction. A transaction that has not reached the stage counts with the time that it has waited so far. A
+ * percentile that depends on such a transaction is *open*, which means that it is only a lower bound. Some transactions
+ * are always on their way when a run ends. So those that were sent less than the longest measured time before `endsAt`
+ * can raise a percentile, but do not leave it open.
  */
 function waitsOf(transits: readonly Transit[], stage: WaitStage, endsAt: number): Waits | undefined {
   const times: number[] = []

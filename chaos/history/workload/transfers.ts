@@ -1,4 +1,5 @@
-// Follows each transfer through the readings of a route, which is one direction of a bridge.
+// Follows each transfer over a bridge through the readings of its route. A *route* is one direction of a bridge, and a
+// *reading* is one poll of the transfers on both of its chains.
 
 import type { RouteProgress, Transfer } from '../../../api/testnet/bridge.ts'
 import type { RouteRecord } from '../../journal/record.ts'
@@ -25,7 +26,10 @@ export interface SeenTransfer extends Transfer {
   readonly takenBack: readonly TakenBack[]
 }
 
-/** A time in which a transfer had more than one payment, with the last payments that it had in it. */
+/**
+ * A time in which a transfer had more than one payment, and which ended because a chain took payments back. `arrived`
+ * and `refunded` are the last payments that the transfer had in that time.
+ */
 interface TakenBack extends TimeSpan, Pick<Transfer, Payment> {
   /**
    * The payments that the transfer lost in that time, each with the span in which it was shown. A chain loses its

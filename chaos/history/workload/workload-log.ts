@@ -1,5 +1,7 @@
 // An index of the operations and of the results of blocks, on all branches. It grows with the record, and reads each
-// entry once. All hashes and ids in its own fields and keys are in the form of `hashKey`.
+// entry once. All hashes and ids in its own fields and keys are in the form of `hashKey`. An *operation* is a request
+// of the workload: a send, a read, or a *lookup* of a transaction by its id. A *reading* is one node's answer with the
+// results of a block's transactions.
 
 import { hashKey } from '../../../api/values/hash.ts'
 import type { BlockReading, BlockResults, OperationOf } from '../../../api/workload/operations.ts'
@@ -88,12 +90,16 @@ export class WorkloadLog {
     return this.transactions.getOrInsertComputed(hashKey(id), blank)
   }
 
+  /**
+   * Notes what a transaction spends, such as a nonce or a coin. A second spender of the same thing makes a conflict.
+   */
   #addSpender(facts: TransactionFacts, spends: string | undefined): void {
     if (spends === undefined) return
     const first = this.#firstSpenders.getOrInsert(spends, facts)
     if (first !== facts) this.conflicts.getOrInsert(spends, new Set([first])).add(facts)
   }
 
+  /** Notes a lookup that found the transaction in a mempool or nowhere. Other lookups are ignored. */
   #addLookup(lookup: OperationOf<'lookup'>): void {
     const { outcome, found, node, id } = lookup
     if (outcome !== 'ok' || (found !== 'pool' && found !== 'nowhere')) return
@@ -104,6 +110,7 @@ export class WorkloadLog {
     if (found === 'nowhere') facts.denials.push(lookup)
   }
 
+  /** Adds a reading to its block. The first reading with results creates the block and the executions in it. */
   #addReading(reading: BlockReading): void {
     const { height, transactions } = reading
     const hash = hashKey(reading.hash)

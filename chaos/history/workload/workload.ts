@@ -1,5 +1,6 @@
 // The final chain as the workload has read it: which of its blocks have results, and when each appeared and became
-// final. The time to compute this grows with the blocks and samples, but not with the operations.
+// final. The time to compute this grows with the blocks and samples, but not with the operations. The *final chain* is
+// the chain of the highest head at the end of the run.
 
 import { hashKey } from '../../../api/values/hash.ts'
 import { required } from '../../../foundation/required.ts'
@@ -37,6 +38,7 @@ export interface WorkloadHistory {
   includedIn(transaction: TransactionFacts): FinalChainBlock | undefined
 }
 
+/** Returns the workload's view of a history, from which the checks of transactions and reads start. */
 export const workloadOf = oncePerHistory((history): WorkloadHistory => {
   const log = history.observations.readWorkload()
   const chain = datedChain(history, log)
@@ -86,6 +88,7 @@ function linkChain({ finalChain, blocks }: RunHistory, log: WorkloadLog): Map<st
   return chain
 }
 
+/** Returns the blocks of the final chain, oldest first, with the times at which they were first seen and finalized. */
 function datedChain(history: RunHistory, log: WorkloadLog): FinalChainBlock[] {
   const seen = new Map<string, number>()
   const final = new Map<string, number>()

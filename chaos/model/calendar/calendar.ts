@@ -19,7 +19,9 @@ export interface ChainPosition {
 /** The end of a period, or a fork. `at` is a height or a time, as the unit says. */
 export type Boundary = Pick<CalendarEntry, 'name' | 'unit'> & { readonly at: number }
 
-/** Returns whether the entry is a period or a fork. A wait has no boundaries. */
+/**
+ * Returns whether the entry is a period or a fork. An entry with only `lasts`, such as unbonding, has no boundaries.
+ */
 export const hasBoundaries = ({ every, at }: CalendarEntry): boolean => (every ?? at) !== undefined
 
 /** Returns whether a run continues beyond the entry's next boundary, provided that the boundary is near. */

@@ -1,4 +1,5 @@
-// The heights at which something happens only once, whether or not the run is ready for it. Pure.
+// Finds the heights at which nodes halt for an upgrade or a fork activates. These happen only once, whether or not the
+// run is ready, so the runner must not wait past them before it injects its faults. Pure.
 
 import type { CompiledFault } from '../network/link-rules.ts'
 import { baselineBlocks } from '../run-length.ts'
@@ -12,8 +13,8 @@ export const firstHaltOf = (testnet: TestnetFacts, faults: Faults): number =>
   Math.min(fixedHaltOf(testnet) ?? Infinity, ...faults.map(({ traits }) => traits.halt?.height ?? Infinity))
 
 /**
- * Returns whether a halt or a fork is so near that the wait for the steady state must end without its optional
- * evidence.
+ * Returns whether a halt or a fork is at most `baselineBlocks` above this height. The wait for the steady state must
+ * then end without its optional evidence.
  */
 export function isNearFixedHeight(height: number, testnet: TestnetFacts, faults: Faults): boolean {
   const forks = (testnet.calendar ?? []).flatMap(entry => {

@@ -1,4 +1,5 @@
-// The entries of a calendar that are short enough for a search to wait for. Pure.
+// Selects the *near* entries of a chain's calendar, which are short enough for a search to wait for. An entry is a
+// period (`every`) such as an epoch, a fork (`at`), or a window (`lasts`) such as the unbonding time. Pure.
 
 import type { CalendarEntry } from '../../../api/testnet/calendar.ts'
 import { boundaryReachMs } from '../run-length.ts'
@@ -6,8 +7,8 @@ import type { TestnetFacts } from '../testnet-facts.ts'
 import { calendarLengthMs } from './calendar.ts'
 
 /**
- * Returns the length of one period or of a wait, or the time until a fork at a height, in milliseconds. Returns
- * Infinity for a fork at a time.
+ * Returns the length of one period or of a window, or the time from genesis until a fork at a height, in milliseconds.
+ * Returns Infinity for a fork at a time.
  */
 export function entryMs({ unit, every, lasts, at }: CalendarEntry, { blockIntervalMs }: TestnetFacts): number {
   const untilFork = unit === 'blocks' ? (at ?? 0) : Number.POSITIVE_INFINITY

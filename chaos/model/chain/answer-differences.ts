@@ -65,6 +65,7 @@ export function shownValues({ first, second }: AnswerDifference): string[] {
 const isRecord = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value) && !isLargeInteger(value)
 
+/** Yields the differences between two JSON values. Lists of different lengths count as one difference. */
 function* compare(first: unknown, second: unknown, path: string, depth: number): Generator<AnswerDifference> {
   if (first === second) return
   if (depth === MAX_DEPTH && JSON.stringify(first) === JSON.stringify(second)) return
@@ -83,7 +84,9 @@ function* compare(first: unknown, second: unknown, path: string, depth: number):
 const fieldIn = (record: Record<string, unknown>, name: string): unknown =>
   Object.hasOwn(record, name) ? record[name] : undefined
 
-/** CometBFT wrote the attributes of events in base64 until v0.34. */
+/**
+ * Returns whether two values differ only in notation. CometBFT wrote the attributes of events in base64 until v0.34.
+ */
 const isSameValue = (first: unknown, second: unknown): boolean =>
   meaningOf(first) === meaningOf(second) || isBase64Of(first, second) || isBase64Of(second, first)
 

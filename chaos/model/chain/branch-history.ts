@@ -1,5 +1,5 @@
-// The branch that each node followed at each time, and what became of it, for the charts of the report and of the
-// page. Pure.
+// Computes which branch each node followed at each time, and whether each branch won or was abandoned. The charts of
+// the report and of the web page show this. Pure.
 import type { Branch } from '../../../api/observing/branch.ts'
 import { branchLabel, isExcluded, TRUNK } from './branches.ts'
 
@@ -23,7 +23,7 @@ export interface BranchFate {
 export interface HeadRun {
   readonly from: number
   readonly to: number
-  /** It is null while the node did not answer. */
+  /** The branch, or null while the node did not answer. */
   readonly branch: BranchFate | null
 }
 
@@ -53,6 +53,7 @@ export function branchHistory(samples: readonly BranchSample[], end = 0): Branch
   return { samples, fates, runs }
 }
 
+/** Returns the fate and the colour of each branch in the samples, by name. */
 function fatesOf(samples: readonly BranchSample[]): Map<string, BranchFate> {
   const colours = new Map<string, number>()
   const abandoned = new Set<string>()

@@ -1,5 +1,7 @@
 // Names the branches that nodes follow, for all screens and for the metric of the partition map (ADR 34). A branch has
-// the name of its first block after the fork, so observers agree without talking to each other. Pure.
+// the name of its first block after the fork, so observers agree without talking to each other. That first block is the
+// branch's *root* (fork-tree.ts). A *lineage* is a root with all the roots below it, and two branches are *rivals* if
+// neither continues the other. A *view* is the chain that one node has reported. Pure.
 
 import type { Branch } from '../../../api/observing/branch.ts'
 import { shortHash } from '../../../api/values/hash.ts'
@@ -84,13 +86,13 @@ export class BranchNames {
     this.learn(views)
     const rootOf = (view: NodeChain) => (hasBlocks(view) ? this.#tree.rootOf(headHashOf(view)) : undefined)
     const tips = relations(views.flatMap(view => rootOf(view) ?? []))
-    const namesakes = new Map([...tips.keys()].map(tip => [tip, this.#namesake(tip, tips)]))
+    const namesakes = new Map([...tips.keys()].map(tip => [tip, this.#namingRoot(tip, tips)]))
     const groups = Map.groupBy(views, view => {
       const tip = rootOf(view)
       return tip && namesakes.get(tip)
     })
     const related = relations([...groups.keys()].filter(root => root !== undefined))
-    this.#colour(related)
+    this.#assignColours(related)
     const branches = [...groups].map(([root, members]): Branch => {
       const lead = highestOf(members)
       const relation = root && related.get(root)
@@ -135,7 +137,7 @@ export class BranchNames {
   }
 
   /** Returns the root that a chain is named after; undefined for the trunk. */
-  #namesake(tip: Root, tips: ReadonlyMap<Root, Relation>): Root | undefined {
+  #namingRoot(tip: Root, tips: ReadonlyMap<Root, Relation>): Root | undefined {
     const { lineage, hasRival, contested } = required(tips.get(tip), 'the relation of root', tip.hash)
     if (!hasRival) return tip.fork || this.#colours.get(tip) ? tip : undefined
     const isLasting = (root: Root) => root.fork?.some(it => it !== root && it.top - it.height + 1 >= LASTING_BLOCKS)
@@ -143,7 +145,7 @@ export class BranchNames {
   }
 
   /** Gives a colour to each root that has a rival. A root keeps its colour, and a new root gets the first free one. */
-  #colour(related: ReadonlyMap<Root, Relation>): void {
+  #assignColours(related: ReadonlyMap<Root, Relation>): void {
     for (const root of related.keys()) {
       const colour = this.#colours.get(root) ?? 0
       this.#colours.delete(root)
@@ -192,6 +194,7 @@ interface Relation {
   readonly contested: Root | undefined
 }
 
+/** Returns how each of these roots is related to the others. */
 function relations(roots: readonly Root[]): Map<Root, Relation> {
   const lineages = new Map([...new Set(roots)].map(root => [root, lineageOf(root)]))
   const followers = new Map<Root, number>()

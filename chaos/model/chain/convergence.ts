@@ -1,5 +1,6 @@
 // Decides whether nodes agree, from the last blocks of each node's main chain. The runner, the judge and the terminal
-// dashboard share this code.
+// dashboard share this code. A *round* is one sample of every node, and a *view* is the chain that one node showed in
+// it.
 
 import type { BlockRef, NodeStatus } from '../../../api/observing/observation.ts'
 import { required } from '../../../foundation/required.ts'
@@ -204,8 +205,8 @@ export const highestHead = (round: Pick<SampleRound, 'views'> | undefined): numb
   Math.max(0, ...(round?.views ?? []).map(({ height }) => height))
 
 /**
- * Returns the first round of the first stable stretch, or undefined if there is none so far. A stretch is stable when
- * it has at least `samples` rounds with one head, and all nodes have got the same block above the highest head of its
+ * Returns the first round of the first stable stretch of rounds, or undefined if there is none so far. A stretch is
+ * stable when it has at least `samples` rounds with one head, and all nodes share a block above the highest head of its
  * first round. Forks and missing answers that end within `momentMs` do not end a stretch.
  */
 export function firstStable(rounds: readonly SampleRound[], samples: number, momentMs = 0): SampleRound | undefined {

@@ -1,4 +1,5 @@
-// How the nodes' executions of one block differ (ADR 13).
+// Compares how nodes have executed one block, and finds the first transaction and field in which they differ (ADR 13).
+// It also has the schema under which a record stores the result. A *side* is a group of nodes that agree.
 
 import { z } from 'zod'
 import {
@@ -96,12 +97,14 @@ function sidesOf(ofBlock: readonly ExecutionAtNode[]): Side[] {
   return sides.sort((a, b) => b.length - a.length)
 }
 
+/** Returns whether two nodes agree on everything that both have reported. */
 function agree(one: ExecutionAtNode, other: ExecutionAtNode): boolean {
   const isAlike = (part: 'root' | 'transactions' | 'fields'): boolean =>
     !one[part] || !other[part] || JSON.stringify(one[part]) === JSON.stringify(other[part])
   return one.isRefused === other.isRefused && isAlike('root') && isAlike('transactions') && isAlike('fields')
 }
 
+/** Returns the names of the fields that do not have the same value in all of these objects. */
 function differingNames(all: readonly ExecutedFields[]): string[] {
   const names = new Set(all.flatMap(Object.keys))
   return [...names].filter(name => new Set(all.map(fields => fields[name])).size > 1)

@@ -56,7 +56,7 @@ export class ForkTree {
   add(chain: NodeChain, before?: Root): void {
     const { height, recent } = chain
     const head = this.#blocks.get(required(recent[0], 'the head of chain', chain.name))
-    if (head) return void this.#touch(head)
+    if (head) return void this.#markRecentlyReported(head)
     const oldestKnown = recent.findLastIndex(hash => this.#blocks.has(hash))
     const known = this.#blocks.get(recent[oldestKnown] ?? '')
     // The ancestors of a block that has a parent were added before, and may have been dropped since.
@@ -81,7 +81,7 @@ export class ForkTree {
         fork: [],
         root: (below ? parent?.root : first) ?? newRoot(hash, at),
       }
-      this.#touch(block)
+      this.#markRecentlyReported(block)
       if (parent && block.parent === undefined && block.height === at) this.#link(parent, block)
       below = block
     }
@@ -103,7 +103,7 @@ export class ForkTree {
     }
   }
 
-  #touch(block: Block): void {
+  #markRecentlyReported(block: Block): void {
     this.#blocks.delete(block.hash)
     this.#blocks.set(block.hash, block)
   }
@@ -112,26 +112,30 @@ export class ForkTree {
     return children.flatMap(hash => this.#blocks.get(hash) ?? [])
   }
 
+  /** Connects a block to its parent, and marks the forks that this reveals. */
   #link(parent: Block, child: Block): void {
     child.parent = parent.hash
     parent.children.push(child.hash)
-    if (child.root !== parent.root) this.#move(child, parent.root)
+    if (child.root !== parent.root) this.#changeRoot(child, parent.root)
     for (const block of [parent, this.#blocks.get(parent.parent ?? '')]) if (block) this.#markFork(block)
   }
 
-  /** Single blocks that compete for a height are no fork, as in chaos/model/chain/convergence.ts. */
+  /**
+   * Marks a fork after this block if at least two of its children have children, by making those two roots. Single
+   * blocks that compete for a height are no fork, as in chaos/model/chain/convergence.ts.
+   */
   #markFork(block: Block): void {
     const continued = this.#childrenOf(block).filter(({ children }) => children.length > 0)
     if (continued.length < 2) return
     for (const child of continued.filter(({ root }) => root === block.root)) {
       const root = newRoot(child.hash, child.height, block)
       block.fork.push(root)
-      this.#move(child, root)
+      this.#changeRoot(child, root)
     }
   }
 
   /** Gives a block and its descendants another root, up to the next forks. */
-  #move(first: Block, root: Root): void {
+  #changeRoot(first: Block, root: Root): void {
     const old = first.root
     const blocks = [first]
     for (const block of blocks) {

@@ -1,5 +1,6 @@
 // Which nodes can reach each other, over any number of hops, at each time of a run. It follows from the topology, the
-// faults in force, and the nodes that are down (docs/how-it-works/verdicts.md).
+// faults in force, and the nodes that are down (docs/how-it-works/verdicts.md). A node *hears* another if the other's
+// messages can reach it. A *twin* is a second node with a validator's key.
 import { required } from '../../../foundation/required.ts'
 import { type CompiledFault, linkUnder } from './link-rules.ts'
 
@@ -30,6 +31,7 @@ interface NodeClass {
   /** A paused node sends nothing, but what it is sent waits for it. */
   readonly receives: boolean
   readonly peers: ReadonlySet<string> | undefined
+  /** Caches the nodes that the members hear. */
   heard?: ReadonlySet<string>
 }
 
@@ -106,16 +108,16 @@ export class Reachability {
    * one set.
    */
   #findHeard(listening: NodeClass): ReadonlySet<string> {
-    const senders = linkedTo(listening, this.#classes, (listener, other) => this.#sends(other, listener))
+    const senders = linkedTo(listening, this.#classes, (listener, other) => this.#canSendDirectly(other, listener))
     const heard = new Set(senders.flatMap(({ members }) => members))
     for (const [twin, validator] of this.#twins) if (heard.has(twin)) heard.add(validator)
     const forwarding = listening.relays ? senders.filter(({ relays }) => relays) : []
-    for (const each of linkedTo(listening, forwarding, (sender, other) => this.#sends(sender, other)))
+    for (const each of linkedTo(listening, forwarding, (sender, other) => this.#canSendDirectly(sender, other)))
       each.heard = heard
     return heard
   }
 
-  #sends(from: NodeClass, to: NodeClass): boolean {
+  #canSendDirectly(from: NodeClass, to: NodeClass): boolean {
     const sender = from.members[0]
     const receiver = to.members[0]
     // It is enough that one of the two knows the other: full nodes do not know their light nodes.
@@ -183,7 +185,7 @@ export class Connectivity {
   }
 
   at(time: number): Reachability {
-    return this.#network(this.#stretchAt(time))
+    return this.#reachabilityIn(this.#stretchAt(time))
   }
 
   /** Divides a span into its stretches, and returns the reachability in each. */
@@ -193,7 +195,7 @@ export class Connectivity {
       const began = Math.max(from, this.#startOf(stretch))
       if (began >= to) break
       const ended = Math.min(to, this.#starts[stretch + 1] ?? Number.POSITIVE_INFINITY)
-      networks.push({ from: began, to: ended, network: this.#network(stretch) })
+      networks.push({ from: began, to: ended, network: this.#reachabilityIn(stretch) })
     }
     return networks
   }
@@ -203,14 +205,14 @@ export class Connectivity {
     const first = this.#stretchAt(since)
     const last = this.#stretchAt(until)
     if (first > last) return new Set([name])
-    const atLast = this.#network(last).heardBy(name)
+    const atLast = this.#reachabilityIn(last).heardBy(name)
     return this.#reaching
       .getOrInsertComputed(atLast, () => new Map())
       .getOrInsertComputed(first, () => {
         // Going backwards in time, add the nodes that reach a node which later reaches this one.
         let reaching = atLast
         for (let stretch = last - 1; stretch >= first; stretch--) {
-          const network = this.#network(stretch)
+          const network = this.#reachabilityIn(stretch)
           const heard = new Set([...reaching].map(member => network.heardBy(member)))
           reaching = new Set([...heard].flatMap(set => [...set]))
         }
@@ -222,6 +224,7 @@ export class Connectivity {
     return required(this.#starts[stretch], 'the start of stretch', stretch)
   }
 
+  /** Returns the index of the stretch that contains this time. */
   #stretchAt(time: number): number {
     let low = 0
     let high = this.#starts.length - 1
@@ -233,7 +236,7 @@ export class Connectivity {
     return low
   }
 
-  #network(stretch: number): Reachability {
+  #reachabilityIn(stretch: number): Reachability {
     const known = this.#networks.get(stretch)
     if (known) return known
     const start = this.#startOf(stretch)

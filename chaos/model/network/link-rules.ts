@@ -29,8 +29,8 @@ export interface CompiledFault<Action = ActionValues> extends Cut {
   readonly targets: readonly string[]
   readonly selected: ReadonlySet<string>
   /**
-   * It is true until `select.pick` has picked. The nodes here are then placeholders, with which a run is checked and
-   * planned.
+   * True until the fault has picked its targets with `select.pick`. Until then the nodes here are placeholders, with
+   * which a run is checked and planned.
    */
   readonly isTentative?: boolean
   /** True when its targets are services. It then does nothing to nodes, or to the links between them. */

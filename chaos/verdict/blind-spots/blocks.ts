@@ -1,4 +1,6 @@
-// The blind spots that follow from what the nodes report about their blocks and their validators.
+// The blind spots that follow from what the nodes report about their blocks and their validators. A *blind spot* is a
+// known limit through which a run can pass although the client has a bug. Each `find` function is a row of table.ts,
+// and returns a sentence for the user if its limit applies to the run.
 
 import { plural } from '../../../foundation/text/format.ts'
 import { blockTimeLagMs } from '../../history/chain/block-interval.ts'

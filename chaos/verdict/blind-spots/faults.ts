@@ -1,4 +1,6 @@
-// The blind spots of particular faults: what a fault may have left undone, and what its restarts cannot show.
+// The blind spots of particular faults: what a fault may have left undone, and what its restarts cannot show. A *blind
+// spot* is a known limit through which a run can pass although the client has a bug. Each `find` function is a row of
+// table.ts, and returns a sentence for the user if its limit applies to the run.
 
 import { can } from '../../../api/abilities.ts'
 import { MAIN_PROCESS } from '../../../api/client/exec.ts'

@@ -1,5 +1,6 @@
 // The blind spots of the finding `halt`: long waits for a block that the judge excuses, although a sound chain may not
-// need them.
+// need them. A *blind spot* is a known limit through which a run can pass although the client has a bug. Each exported
+// function is a row of table.ts, and returns a sentence for the user if its limit applies to the run.
 
 import { hasRotation } from '../../../api/testnet/promises.ts'
 import { span } from '../../../foundation/text/format.ts'
@@ -55,8 +56,8 @@ function untouchedNodes(history: RunHistory, { from, faults, waitsForUpstream }:
 }
 
 /**
- * Returns the first wait for a block that would be a halt if the validators that `workingIn` gives had all owed
- * their work.
+ * Returns the first wait for a block that would count as a halt if the judge had required work from all validators that
+ * `workingIn` returns.
  */
 function findWait(history: RunHistory, workingIn: (stretch: Stretch) => ReadonlySet<string>): TimeSpan | undefined {
   const owing = stretchesOf(history).filter(stretch => owesBlocks(history, workingIn(stretch), stretch))
@@ -69,6 +70,7 @@ function findWait(history: RunHistory, workingIn: (stretch: Stretch) => Readonly
   return pausesIn(history, unionOf(owing)).find(isTooLong)
 }
 
+/** Returns the first wait that would count as a halt if nodes got no time to recover from a fault. */
 const waitInRecovery = oncePerHistory(history => findWait(history, stretch => untouchedNodes(history, stretch)))
 
 const waitText = (history: RunHistory, { from, to }: TimeSpan): string =>

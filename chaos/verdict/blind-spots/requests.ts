@@ -1,5 +1,6 @@
 // The blind spots of the checks on requests: errors and odd answers that the judge lets pass, and values that nobody
-// read again.
+// read again. A *blind spot* is a known limit through which a run can pass although the client has a bug. Each `find`
+// function is a row of table.ts, and returns a sentence for the user if its limit applies to the run.
 
 import { isRateLimit } from '../../../api/observing/observation.ts'
 import type { Operation } from '../../../api/workload/operations.ts'

@@ -1,7 +1,8 @@
-// The blind spots of the judge. A blind spot is a known limit through which a run can pass although the client has a bug.
-// The verdict names each one that applies to its run. That decides nothing, but tells the reader how far to trust a tick.
+// The table of the judge's blind spots. A blind spot is a known limit through which a run can pass although the client
+// has a bug. The verdict names each one that applies to its run. That does not change the result, but tells the reader
+// how far to trust a pass.
 //
-// docs/reference/known-limits.md has a section for each row of the table, and table.test.ts keeps the two in step.
+// docs/reference/known-limits.md has a section for each row, and table.test.ts keeps the two in step.
 
 import type { BlindSpot, Finding, FindingId } from '../../../api/results/verdict.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -17,9 +18,15 @@ export const KNOWN_LIMITS_PAGE = 'docs/reference/known-limits.md'
 interface BlindSpotRule {
   /** The heading of its section on the page, from which its id follows. */
   readonly title: string
-  /** The findings whose tick it weakens. It is named only if one of them has passed. Without any, it is named whenever it applies. */
+  /**
+   * The findings whose pass the blind spot weakens. The verdict names it only if one of them has passed. With an empty
+   * list, the verdict names it whenever it applies.
+   */
   readonly weakens: readonly FindingId[]
-  /** Returns one sentence if the record shows that the limit applies to the run, and otherwise undefined. It must be pure. */
+  /**
+   * Returns one sentence if the record shows that the limit applies to the run, and otherwise undefined. It must be
+   * pure.
+   */
   readonly find: (history: RunHistory, routes: readonly RouteRecord[]) => string | undefined
 }
 
@@ -57,7 +64,10 @@ export const blindSpotRules: readonly BlindSpotRule[] = [
 /** Returns the anchor that a heading has on the page. */
 const blindSpotId = (title: string): string => title.toLowerCase().replaceAll(' ', '-')
 
-/** Returns the blind spots that apply to the run of one chain, in the order of the table. `findings` are those of that chain. */
+/**
+ * Returns the blind spots that apply to the run of one chain, in the order of the table. `findings` are those of that
+ * chain.
+ */
 export function findBlindSpots(
   history: RunHistory,
   findings: readonly Finding[],

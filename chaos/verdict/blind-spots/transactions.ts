@@ -1,4 +1,6 @@
-// The blind spots of the checks on transactions, their results, and the transfers of bridges.
+// The blind spots of the checks on transactions, their results, and the transfers of bridges. A *blind spot* is a known
+// limit through which a run can pass although the client has a bug. Each function is a row of table.ts, and returns a
+// sentence for the user if its limit applies to the run.
 
 import { hashKey } from '../../../api/values/hash.ts'
 import { plural } from '../../../foundation/text/format.ts'

@@ -1,9 +1,11 @@
-// One finding for each bridge: once both chains have healed, every transfer has arrived once or was refunded, and the
-// money that one chain holds equals what the other has issued. A route is one direction of a bridge.
+// Gives one finding for each bridge: once both chains have healed, every transfer has arrived once or was refunded, and
+// the money that one chain holds equals what the other has issued. A *route* is one direction of a bridge, and a
+// *reading* is one poll of its transfers on both chains. A *probe* is a transfer that is sent to show that the route
+// works.
 //
 // Two chains cannot be read at the same moment, and a chain may take back a credit. So only what two consecutive
-// readings show counts, and nothing fails before the bridge has had its time. But a second payment, or a transfer, may
-// vanish only together with its block.
+// readings show counts, and nothing fails before the bridge's time limit is over. But a second payment, or a transfer,
+// may vanish only together with its block.
 
 import type { Transfer } from '../../../api/testnet/bridge.ts'
 import { mayForgetBlocks } from '../../../api/testnet/promises.ts'
@@ -125,6 +127,10 @@ function endNamed(ends: readonly RunHistory[], name: string): RunHistory {
   return required(end, 'the history of testnet', name)
 }
 
+/**
+ * Returns the failures and doubts of one route: wrong, late or vanished transfers, wrong totals, expired light clients,
+ * and a lack of evidence. `ends` are the histories of its two chains, and `all` those of the whole run.
+ */
 function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readonly RunHistory[]): Answer[] {
   const { from, to, sends, withinMs } = route
   const since = healedSince(ends)
@@ -140,8 +146,11 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
   if (readings.length < 2) return [unproven]
   const { at, expired = [] } = required(readings.at(-1), 'the last reading of the route from', from)
   const onRoute = testnetsOnRoute(route, all)
-  /** Returns the answer on something that is wrong in the last reading, and that first showed at `seenAt`. */
-  const verdictOn = (
+  /**
+   * Returns the answer on something that is wrong in the last reading, and that first showed at `seenAt`. `isLate`
+   * means that the transfer is only overdue, which a late machine or a stopped relayer can excuse.
+   */
+  const judgeProblem = (
     said: Statement,
     { seenAt, changedAt }: Pick<SeenTransfer, 'seenAt' | 'changedAt'>,
     isLate: boolean,
@@ -169,14 +178,16 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
   const wrong = transfers.flatMap(transfer => {
     const why = whyWrong(transfer, route, source)
     const at = transfer.overpaidAt ?? transfer.changedAt
-    return why ? verdictOn({ text: `${named(transfer)} ${why}`, at }, { seenAt: at, changedAt: at }, false) : []
+    return why ? judgeProblem({ text: `${named(transfer)} ${why}`, at }, { seenAt: at, changedAt: at }, false) : []
   })
   // A wrong transfer explains wrong totals, and names the money. So the totals must not end the run before that
   // transfer has failed too.
   const isExplained = wrong.length > 0 && wrong.every(({ holds }) => holds === null)
   const ofTotals = isExplained
     ? []
-    : judgeTotals(route, readings, transfers, (said, seenAt) => verdictOn(said, { seenAt, changedAt: seenAt }, false))
+    : judgeTotals(route, readings, transfers, (said, seenAt) =>
+        judgeProblem(said, { seenAt, changedAt: seenAt }, false),
+      )
   wrong.push(...transfers.flatMap(transfer => judgeTakenBack(transfer, named(transfer), route, ends, onRoute)))
   wrong.push(...transfers.flatMap(transfer => judgeVanished(transfer, named(transfer), route, source)))
   const changed = transfers.find(({ changedAt, seenAt }) => changedAt === at && seenAt <= lastOwnAt)
@@ -204,7 +215,7 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
       isPaid(transfer) || transfer.sent === undefined
         ? `was still pending on ${from}`
         : 'had neither arrived nor been refunded'
-    return verdictOn(
+    return judgeProblem(
       { text: `${named(transfer)} ${state} ${span(at - since)} after the heal`, at: transfer.seenAt },
       transfer,
       true,
@@ -332,7 +343,7 @@ function judgeTotals(
   route: RouteRecord,
   readings: RouteRecord['readings'],
   transfers: readonly SeenTransfer[],
-  verdictOn: (said: Statement, wrongSince: number) => Answer,
+  judgeProblem: (said: Statement, wrongSince: number) => Answer,
 ): Answer[] {
   const { from, to, hasTotals, sends, withinMs } = route
   if (!hasTotals) return []
@@ -353,7 +364,7 @@ function judgeTotals(
     ({ totals }) => totals && BigInt(totals.locked) === BigInt(totals.issued) + inFlight,
   )?.at
   return [
-    verdictOn(
+    judgeProblem(
       {
         text: `${from} holds ${locked} in escrow, but ${to} has issued ${issued}${inFlight ? `, and ${inFlight} are on their way` : ''}`,
       },

@@ -126,6 +126,10 @@ const outcomeOf = ({ id, passed, value, cause }: Finding): Pick<Verdict, 'result
   cause: cause && { finding: id, kind: cause },
 })
 
+/**
+ * Returns the verdict with the name of its testnet added to its sentences and nodes. `isOther` is true for every
+ * testnet except the first.
+ */
 function withTestnetNamed(verdict: Verdict, isOther: boolean): Verdict {
   const { testnet, reason, findings, targets, remarks, untestedNodes, payers, known, processes, images } = verdict
   const on = (text: string): string => `on ${testnet}, ${text}`

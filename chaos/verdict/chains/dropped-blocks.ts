@@ -1,5 +1,6 @@
-// Decides whether a transfer or a payment that vanished from the readings of a route has gone together with its block.
-// A bridge names no blocks, so the heads of the nodes that were read bound the heights at which it can have been.
+// Decides whether a transfer or a payment that vanished from a bridge was dropped together with its block, as in a
+// reorg. A *route* is one direction of a bridge, and a *reading* is one poll of its transfers. Readings name no blocks,
+// so the heads of the polled nodes bound the heights at which the transfer can have been.
 
 import type { BlockRef } from '../../../api/observing/observation.ts'
 import { required } from '../../../foundation/required.ts'

@@ -1,5 +1,6 @@
 // Judges the expiry of a light client. A light client expires when it gets no header for its whole trusting period.
-// That is by design if a fault left the relayer no chance to send one.
+// That is by design if a fault left the relayer no chance to send one. A *route* is one direction of a bridge, and its
+// *connectors* are the relayers and the nodes that they use.
 
 import { aheadMsAt, type TimeJumps, trueTimeOf } from '../../../api/control/time-jumps.ts'
 import type { BridgeState } from '../../../api/testnet/bridge.ts'
@@ -18,6 +19,7 @@ import { keepsNodesDown } from '../../model/traits.ts'
 import { type Answer, doubts, fails, passes, unlessExcused } from '../answer.ts'
 
 type Ends = Pick<RouteRecord, 'from' | 'to'>
+/** A time in which the relayer could not send a header, with the reason in words. */
 type Obstacle = TimeSpan & { readonly text: string }
 
 /**

@@ -1,5 +1,5 @@
-// What a chain is excused from because it depends on other chains, which are upstream of it. It has to work only while
-// the nodes that it uses have to.
+// Computes when a chain may stand still because of other chains on which it depends, as a rollup depends on its base
+// chain. Those chains are *upstream* of it. The chain has to work only while the upstream nodes that it uses have to.
 
 import { dependencyOrder } from '../../../foundation/dependency-order.ts'
 import { required } from '../../../foundation/required.ts'
@@ -67,7 +67,7 @@ export function upstreamOf(dependent: RunHistory, others: ReadonlyMap<string, Ru
     return { testnet, history, names: [...names, ...behind] }
   })
   const waits = used.flatMap(({ testnet, history, names }) => [
-    ...timesOf(dependent, ({ fault }) => testnetLinkOf(dependent.compiled.get(fault))?.to === testnet),
+    ...faultTimesOf(dependent, ({ fault }) => testnetLinkOf(dependent.compiled.get(fault))?.to === testnet),
     ...unservedTimes(history, names),
   ])
   const reverted = used.flatMap(({ history, names }) => revertedTimes(history, names))
@@ -90,20 +90,23 @@ function revertedTimes(history: RunHistory, used: readonly string[]): number[] {
   })
 }
 
-const timesOf = ({ record }: RunHistory, isMeant: (window: RunRecord['windows'][number]) => boolean): TimeSpan[] =>
-  record.windows.filter(isMeant).map(({ plannedStart: from, endedAt }) => ({ from, to: endedAt ?? Infinity }))
+const faultTimesOf = ({ record }: RunHistory, matches: (window: RunRecord['windows'][number]) => boolean): TimeSpan[] =>
+  record.windows.filter(matches).map(({ plannedStart: from, endedAt }) => ({ from, to: endedAt ?? Infinity }))
 
-/** Returns when a chain owed no blocks at these of its nodes, or a fault or the platform hit these of its services. */
+/**
+ * Returns when the used nodes of an upstream chain were not required to follow a growing chain, and when a fault or the
+ * platform hit its used services.
+ */
 function unservedTimes(history: RunHistory, used: readonly string[]): TimeSpan[] {
   const { faults, injecting: from, lastRoundAt: to, names, record } = history
   // A fault is among `faults` only when it has ended.
-  if (!faults) return timesOf(history, () => true)
+  if (!faults) return faultTimesOf(history, () => true)
   const nodes = new Set(used).intersection(new Set(names))
   const served = coresOf(history).filter(({ healthy }) => nodes.isSubsetOf(healthy))
   const isHealed = healOf(history) !== undefined || record.experiment.expect === 'apart'
   return [
     ...partsOutside(served, { from, to }).map(wait => (wait.to === to ? { ...wait, to: Infinity } : wait)),
-    ...timesOf(history, ({ targets }) => targets.some(name => used.includes(name) && !nodes.has(name))),
+    ...faultTimesOf(history, ({ targets }) => targets.some(name => used.includes(name) && !nodes.has(name))),
     ...history.interruptions.flatMap(({ node, from, to }) =>
       used.includes(node) && !nodes.has(node) ? { from, to: to ?? Infinity } : [],
     ),

@@ -1,4 +1,5 @@
-// Says what set some nodes apart from all others when they executed a block, such as a restart or another release.
+// When nodes disagree on the result of a block, this file finds what set the *odd* nodes, which are the minority, apart
+// from all others, such as a restart or another release. explanation.ts shows that to the user as the likely cause.
 
 import type { RunHistory } from '../../history/history.ts'
 import { versionsIn } from '../../history/nodes/versions.ts'
@@ -66,6 +67,7 @@ function settingPhrase(name: string, odd: readonly Settings[], rest: readonly Se
   return `had ${texts.join(' or ')}`
 }
 
+/** Returns a phrase if only the odd nodes had never restarted, or if all of them had restarted later than any other. */
 function restartPhrases(history: RunHistory, odd: readonly Past[], rest: readonly Past[]): string[] {
   const ownTimes = odd.flatMap(({ restartedAt }) => restartedAt ?? [])
   const otherTimes = rest.flatMap(({ restartedAt }) => restartedAt ?? [])
@@ -84,6 +86,7 @@ function clockPhrase({ windows }: RunHistory, { node, executedAt }: Past): strin
   return skew && `had the wrong clock of the fault \`${skew.record.fault}\``
 }
 
+/** Collects what had happened to a node by the time that it executed the disputed block. */
 function pastOf(history: RunHistory, node: string, { height, at }: Pick<Disagreement, 'height' | 'at'>): Past {
   const starts = history
     .events('start')

@@ -1,5 +1,6 @@
 // Explains in words how nodes have executed a block differently. Several findings each see a part of such a
-// disagreement, and all of them get the same explanation.
+// disagreement, and all of them get the same explanation. A *side* is a group of nodes with the same result, and a
+// *draft* is a transaction that Trellis' generator has proposed.
 
 import { hashKey, shortHash } from '../../../api/values/hash.ts'
 import { listed } from '../../../foundation/text/listed.ts'
@@ -50,6 +51,7 @@ function refusalPhrases({ sides }: Disagreement): string[] {
   return refusing.length > 0 ? [`${listed(refusing, 3)} refused it`] : []
 }
 
+/** Says which transaction and field differ. `culprit` is the draft of that transaction, if it was generated. */
 function resultPhrases(disagreement: Disagreement, culprit: FollowedDraft | undefined): string[] {
   const { transactions, hasResults, transaction, field } = disagreement
   const values = `${field} is ${valuesText(disagreement)}`
@@ -90,6 +92,7 @@ function statePhrases({ sides, stores }: Disagreement): string[] {
   ]
 }
 
+/** Says what set the nodes outside the largest side apart from it, such as a restart. */
 function oddNodesText(history: RunHistory, disagreement: Disagreement): string {
   const [largest = [], ...smaller] = disagreement.sides.map(({ nodes }) => nodes)
   const isTie = largest.length === smaller[0]?.length
@@ -106,6 +109,7 @@ function oddNodesText(history: RunHistory, disagreement: Disagreement): string {
   return found.join('; ') || `Trellis knows of nothing that sets ${listed(odd, 3)} apart from ${listed(largest, 3)}`
 }
 
+/** Returns the line of evidence for one side. */
 function sideLine({ height, field }: Disagreement, { nodes, isRefused, root, value }: Disagreement['sides'][number]) {
   const parts = [
     ...(isRefused ? ['refused'] : []),

@@ -1,5 +1,5 @@
-// Adds to a failed finding what explains it: the disagreement of the nodes, and the generated transactions that are
-// the suspects.
+// Adds likely causes to a failed finding: how nodes have executed a block differently (explanation.ts), and which
+// drafts are suspects. A *draft* is a transaction that Trellis' generator has proposed, and its label is its number.
 
 import { type Finding, MAX_EVIDENCE } from '../../../api/results/verdict.ts'
 import { POLL_MS } from '../../history/constants.ts'
@@ -22,7 +22,10 @@ const explainable: readonly Finding['id'][] = [
   ...standstills,
 ]
 
-/** Returns undefined for a finding that the disagreement does not explain, such as the crash of a node that agreed. */
+/**
+ * Returns the explanation of the nodes' disagreement if it applies to this finding. It does not apply to the crash of a
+ * node that agreed with the majority, for example.
+ */
 function explanationFor(history: RunHistory, { id, passed, nodes }: Finding): Explanation | undefined {
   const explanation = passed === false && explainable.includes(id) ? explanationOf(history) : undefined
   const isAboutOddNode = id === 'halt' || (nodes?.some(node => explanation?.odd.includes(node)) ?? true)
@@ -49,8 +52,8 @@ export function disagreementClause(history: RunHistory, finding: Finding): strin
 }
 
 /**
- * Returns the drafts for the block that the finding's nodes never finished: those that others have executed in it, or
- * that still waited.
+ * Returns the labels of the drafts that may have been in the block which the finding's nodes never finished. Those are
+ * the drafts that other nodes have executed at that height, and those that were still waiting for a block.
  */
 function unfinishedDrafts({ record }: RunHistory, { id, passed, at, nodes }: Finding): number[] {
   if (passed !== false || at === undefined || !record.drafts || !standstills.includes(id)) return []

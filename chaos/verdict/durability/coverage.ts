@@ -1,4 +1,6 @@
 // Says what a pass of the finding `durability` is based on, and which parts of that promise the run could not test.
+// Such an untested part is a *gap*. A restart tests something only if the node had a block *at stake*, which it should
+// come back with (restarts.ts).
 
 import { can } from '../../../api/abilities.ts'
 import { MAIN_PROCESS } from '../../../api/client/exec.ts'
@@ -118,6 +120,7 @@ function explainUnchecked(
   return { reason: `${reason} (Trellis holds back no traffic of ${listed(needed)}, which it needs)`, fix }
 }
 
+/** Returns the gap of a node that may have fetched lost blocks from its peers before Trellis saw its chain. */
 const hiddenLoss = (testnet: TestnetFacts): Gap => ({
   reason: 'may have synced before the first answer after a start, which would hide a loss',
   fix: can(testnet, 'starts') ? `${HIT_ALL}, or ${ADD_STORED}` : HIT_ALL,

@@ -1,5 +1,6 @@
 // The finding `durability`: a node comes back from a restart with its final blocks, and the chain keeps the blocks that
-// the nodes had agreed on.
+// the nodes had agreed on. A *stretch* is a series of blocks that all nodes have lost (lost-blocks.ts), and a *setback*
+// is one node's loss of a final block (setbacks.ts).
 
 import { mayForgetBlocks } from '../../../api/testnet/promises.ts'
 import { required } from '../../../foundation/required.ts'
@@ -17,6 +18,7 @@ import { measureCoverage } from './coverage.ts'
 import { hasEndedProcess, type LostStretch, losesDataAfter, lostStretches } from './lost-blocks.ts'
 import { findRestarts, findSilentRestarts, isInStoredData, isSettledByDepth, type RestartOnData } from './restarts.ts'
 
+/** Fails if a node lost a promised block in a restart, or if all nodes lost more than `heal.lostBlocks` of them. */
 export function checkDurability(history: RunHistory): CheckResult {
   const { record, rounds } = history
   const { survivesCrash, finality } = record.testnet

@@ -1,4 +1,5 @@
-// Predicts which faults start a node again while a peer still has its blocks in memory.
+// Predicts, before a run, which faults restart a node while a peer stays up. The node may then fetch lost blocks from
+// that peer before Trellis sees the loss, so coverage.ts reports that the run cannot test durability.
 
 import { ENDING_MS, SPELL_MS } from '../../history/constants.ts'
 import { type CompiledFault, isLasting, staggerOf } from '../../model/network/link-rules.ts'
@@ -6,6 +7,7 @@ import type { TestnetFacts } from '../../model/testnet-facts.ts'
 import { endsProcess, keepsNodesDown, losesData } from '../../model/traits.ts'
 import type { ExperimentFault } from '../../model/values.ts'
 
+/** The planned downtime of one target, in milliseconds after the injection begins. */
 interface PlannedEnd {
   readonly compiled: CompiledFault
   readonly node: string
@@ -34,6 +36,7 @@ function waitsFor(fault: ExperimentFault, other: ExperimentFault, byName: Faults
   return before !== undefined && (before === other || waitsFor(before, other, byName))
 }
 
+/** Returns whether the other node may be down at some time during the planned downtime. */
 function mayOverlap(planned: PlannedEnd, other: PlannedEnd, byName: FaultsByName): boolean {
   const { fault } = planned.compiled
   const { fault: otherFault } = other.compiled

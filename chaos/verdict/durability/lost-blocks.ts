@@ -1,4 +1,5 @@
-// Blocks that the nodes had agreed on, and that a crash or a deep reorg has taken from all of them.
+// Finds blocks that the nodes had agreed on, and that a crash or a deep reorg has taken from all of them. The finding
+// `durability` and the figure `reorgDepth` count them. The *final chain* is the chain at the end of the run.
 
 import type { BlockRef } from '../../../api/observing/observation.ts'
 import { required } from '../../../foundation/required.ts'
@@ -104,7 +105,7 @@ function lostInCrashes(history: RunHistory): LostStretch[] {
   }
   return [...forks.values()].flatMap(({ root, heights }) => {
     const replacement = history.blocks.known.get([...final].findLast(([height]) => height >= root.height)?.[1] ?? '')
-    const ends = names.flatMap(node => endWith(history, node, root) ?? [])
+    const ends = names.flatMap(node => lastTimeWithBlock(history, node, root) ?? [])
     // A node may also have left the branch for a longer one as soon as it had started again.
     const isForgotten = ends.some(
       ({ node, how }) => how === 'shrank' || (how === 'restarted' && node === replacement?.maker),
@@ -135,7 +136,7 @@ function lostInCrashes(history: RunHistory): LostStretch[] {
  * Returns when the node last had the block, and `how` that ended. Either the node `kept` its data, or a new process had
  * another chain, which was shorter (`shrank`) or not (`restarted`). Returns undefined if the node never had the block.
  */
-function endWith(history: RunHistory, node: string, block: BlockRef) {
+function lastTimeWithBlock(history: RunHistory, node: string, block: BlockRef) {
   const answers = timelineOf(history, node).processes.flatMap(process => process.answers)
   const hasBlock = containmentTest(history, block)
   const index = answers.findLastIndex(({ chain }) => hasBlock(chain))

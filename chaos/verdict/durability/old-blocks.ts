@@ -14,10 +14,12 @@ import { HISTORY_PAGE_BLOCKS, type OldBlock, pageStarts, type RunRecord } from '
 import { MAX_LAG_BLOCKS } from '../../model/chain/convergence.ts'
 import { type Answer, type CheckResult, doubts, fails, orPasses, passes, proofsOf, type Violation } from '../answer.ts'
 
+/** The old blocks that one node served at the end of the run. They are requested in a few pages of heights. */
 type Reading = RunRecord['history'][number]
 
 export function checkOldBlocks(history: RunHistory): CheckResult {
   const all = history.record.history
+  // A reading is settled if no reorg has reached its heights, so that its blocks can be compared.
   const settled = all.filter(reading => wasSettled(history, reading))
   const blocks = settled.reduce((sum, { blocks }) => sum + blocks.length, 0)
   const changes = proofsOf(settled.flatMap(changeFinder(history)))
@@ -116,6 +118,7 @@ function changeFinder({ finalChain, blocks, events, record }: RunHistory): (read
     return first.value === value ? undefined : first
   }
 
+  /** Says how a served block contradicts what is known of it, or of the block `below` it; undefined if it does not. */
   function changeIn(node: string, block: OldBlock, below: OldBlock | undefined): string | undefined {
     const { height, hash, parent, transactionCount: count } = block
     const right = contradicted(`hash ${height}`, hash, node)

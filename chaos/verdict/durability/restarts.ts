@@ -1,4 +1,6 @@
-// Finds the restarts in which a node kept its data, and decides what each shows about durability (ADR 11).
+// Finds the restarts in which a node kept its data, and decides what each shows about durability (ADR 11). An *answer*
+// is a sample in which the node gave its status. `exec.stored` is the user's command that prints the height in a
+// stopped node's data.
 
 import { can } from '../../../api/abilities.ts'
 import { type LostData, MAX_NAMED_FILES } from '../../../api/control/host-faults.ts'
@@ -17,14 +19,17 @@ import { heightAt, highestFinalized } from '../../history/rounds.ts'
 import { heightBelow } from '../../model/chain/convergence.ts'
 import { servicesOf } from '../../model/select.ts'
 
+/** A restart of one node on the data that it had before. */
 export interface RestartOnData {
   readonly node: string
   /** `last` is the node's last answer before the restart, and `answers` are those of the next process. */
   readonly last: NodeAnswer
   readonly answers: readonly NodeAnswer[]
   readonly stops: readonly ProcessStop[]
+  /** How the previous process ended. */
   readonly after: 'shutdown' | 'kill' | 'power loss'
   readonly start: ClientStart | undefined
+  /** How many of its newest blocks a fault allowed the node to lose. */
   readonly mayLackBlocks: number
   /** The block at stake, which the node should come back with. It is undefined if the node had no such block. */
   readonly stake: BlockRef | undefined
@@ -81,6 +86,7 @@ export const findSilentRestarts = (history: RunHistory): RestartOnData[] =>
     return { node, last, answers: [], stops, after, start, mayLackBlocks: 0, stake: findStake(history, last, 0) }
   })
 
+/** Classifies how a process ended. A clean restart counts as a kill if a fault may have taken some of its writes. */
 function nameEnd(stops: readonly ProcessStop[], timeline: NodeTimeline, { at }: NodeAnswer): RestartOnData['after'] {
   if (stops.some(({ data }) => data === 'synced')) return 'power loss'
   const isClean = stops.length > 0 && stops.every(({ how }) => how === 'restart')
@@ -163,7 +169,10 @@ export function isInStoredData(history: RunHistory, { start, stake }: RestartOnD
   return height >= stake.height && (hash === undefined || areOnOneChain(history, stake, { hash, height }) !== false)
 }
 
-/** Returns whether the first answer came before any traffic with peers. The built-in node has no event of a start. */
+/**
+ * Returns whether Trellis held back the node's traffic with its peers until its first answer. That is assumed of the
+ * built-in node, which reports no `start` event.
+ */
 function wasHeld({ record, events }: RunHistory, { node, start }: RestartOnData): boolean {
   if (!can(record.testnet, 'starts')) return false
   return start ? start.data === 'kept' && !start.ranOut : !events('start').some(each => each.node === node)

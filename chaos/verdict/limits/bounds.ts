@@ -1,4 +1,5 @@
-// Compares a measured figure with the bounds of a limit.
+// Compares a measured figure with the bounds of a limit, for the finding `limits`. A *figure* is a value that a run
+// measures, such as the reorg depth. Each *answer* is a sentence that passes, fails or is in doubt (answer.ts).
 
 import { poissonAtLeast, poissonAtMost } from '../../../foundation/math/significance.ts'
 import { required } from '../../../foundation/required.ts'
@@ -65,6 +66,9 @@ export function judgeBounds(limit: Limit, judged: JudgedPhase): Answer[] {
   return [passes(`${titleOf(limit)} of ${listed(nodes)}: ${range}, expected ${expected}`)]
 }
 
+/**
+ * Measures the figure, at the node `selected` if there is one, and returns the answer with the value and its bounds.
+ */
 function compare(limit: Limit, judged: JudgedPhase, selected?: string) {
   const { unit } = figures[limit.figure]
   const measure = measures[limit.figure](judged, selected, limit)
@@ -103,6 +107,10 @@ function boundsOf(limit: Limit, history: RunHistory, node: string | undefined, f
   }
 }
 
+/**
+ * Returns the answer on a measured value. A value outside its bounds fails, unless missing data, chance or a late
+ * machine explains it. A value within them passes, unless missing data may hide a worse one.
+ */
 function judgeValue(
   { value, total, hidden = 0, mayBeHigher, mayBeLower, isPending, isProvisional }: Measure & { readonly value: number },
   { atLeast = -Infinity, atMost = Infinity }: Bounds,
@@ -125,6 +133,7 @@ function judgeValue(
   if (p >= FAILS_BELOW || (isLow && value + hidden >= atLeast))
     return doubts('too-short', `${text}; in so short a time that may be chance`)
   const kind = timeFigures[figure]
+  // The broken bound demands that the chain suffers, as `atLeast` on a lag does.
   const isHarmDemanded = kind ? isLow !== (kind === 'rate') : isLow && figure === 'reorgDepth'
   // A lower bound may still be reached while the phase goes on.
   const isOpen = (isProvisional ?? isLow) && history.lastRoundAt < history.deadline

@@ -1,20 +1,24 @@
-// A phase in which a limit is judged, and the value of a figure in it.
+// The input and the output of measuring a figure for a limit. A *figure* is a value that a run measures, such as the
+// reorg depth. A *phase* is the part of the run that the limit applies to, such as the time of the faults.
 
 import type { PhaseFigures } from '../../../api/results/verdict.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { phaseOf } from './phases.ts'
 
+/** A phase with its figures. It consists of the times in `spans`. */
 export interface JudgedPhase {
   readonly phase: PhaseFigures
   readonly history: RunHistory
   readonly spans: readonly TimeSpan[]
 }
 
+/** Computes the figures of the phase that consists of these spans. The lag is measured only at `nodes`. */
 export function judgedPhase(history: RunHistory, name: string, spans: readonly TimeSpan[], nodes = history.names) {
   return { phase: phaseOf(history, name, spans, nodes), history, spans } satisfies JudgedPhase
 }
 
+/** The value of one figure in a phase, and what is uncertain about it. */
 export interface Measure {
   /** The value of the figure, or null if it was not measured. */
   readonly value: number | null
@@ -34,6 +38,6 @@ export interface Measure {
    * too low.
    */
   readonly isProvisional?: boolean
-  /** By how much the value may have been higher between two answers. */
+  /** By how much the true value may be higher, as when the samples were too far apart to show its peak. */
   readonly hidden?: number
 }

@@ -1,5 +1,6 @@
-// Measures how far nodes were behind the highest head. The answers of one round differ in age, because a sidecar polls
-// some clients only every second, and the chain grows between those answers.
+// Measures how many blocks nodes were behind the highest head, for the figure `lag`. A *round* is one sample of every
+// node. Its answers differ in age, because a sidecar polls some clients only every second, and the chain grows between
+// those answers.
 
 import { required } from '../../../foundation/required.ts'
 import { MOMENT_MS } from '../../history/constants.ts'

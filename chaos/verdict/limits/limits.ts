@@ -1,4 +1,6 @@
 // The finding `limits`: the figures keep the limits that the experiment sets for the time during and after its faults.
+// A *figure* is a measured value, such as the reorg depth, and a *phase* is the part of the run in which a limit
+// applies.
 
 import { isFinalByVotes } from '../../../api/testnet/promises.ts'
 import { required } from '../../../foundation/required.ts'
@@ -57,8 +59,8 @@ export function checkOwnLimits(history: RunHistory): CheckResult {
 }
 
 /**
- * Returns whether the rest of a phase in which the journal stops could have met the limit. Nothing makes up for a reorg
- * or a lag.
+ * Returns whether the journal was cut off, and the missing rest of the phase could still have met the limit. That is
+ * never so for an upper bound on a reorg or a lag, because the worst value counts.
  */
 function mayHaveChanged(limit: Limit, history: RunHistory, isRunning: boolean) {
   const { figure, during } = limit

@@ -1,5 +1,6 @@
 // Measures each figure in a phase, and says what the record leaves uncertain about it. The type checker demands an
-// entry in `measures` for every figure.
+// entry in `measures` for every figure. A *figure* is a value that a limit can bound, such as the reorg depth, and a
+// *phase* is the part of the run in which the limit applies.
 
 import { type WaitRank, type WaitStage, waitAt } from '../../../api/results/traffic.ts'
 import type { PhaseFigures } from '../../../api/results/verdict.ts'
@@ -109,6 +110,7 @@ function unanswered({ history, spans }: JudgedPhase, node?: string, when?: 'at t
   return silent.length > 0 ? `${listed(silent)} did not answer` : undefined
 }
 
+/** Returns the measurement of a percentile of the time from sending a transaction to its inclusion or finality. */
 function waitMeasure(stage: WaitStage, rank: WaitRank) {
   return (judged: JudgedPhase): Measure => {
     const waits = judged.phase[stage]

@@ -1,4 +1,5 @@
-// Measures a Prometheus metric of the nodes in the way that a limit asks for.
+// Measures a Prometheus metric of the nodes in the way that a limit asks for. A *phase* is the part of the run in which
+// the limit applies, and may consist of several stretches of time.
 
 import { median } from '../../../foundation/math/statistics.ts'
 import { required } from '../../../foundation/required.ts'
@@ -103,6 +104,10 @@ function certaintyOf(
 
 const read = ({ metrics }: UsageSample, name: string): number | undefined => metrics?.[name]
 
+/**
+ * Returns one node's value: the rate or the last sample if the limit's `measure` says so, and otherwise the worst
+ * sample.
+ */
 function valueIn(stretches: Stretches, limit: Limit): number | undefined {
   const { metric = '', dividedBy, measure } = limit
   if (measure === 'rate') {

@@ -1,4 +1,5 @@
-// Measures the pauses, the finality lag, the empty slots and the transaction rate of a phase.
+// Measures the pauses, the finality lag, the empty slots and the transaction rate of a phase. A *phase* is a part of a
+// run, given as spans of time. The *final chain* is the chain at the end of the run.
 
 import { largest } from '../../../foundation/math/statistics.ts'
 import { required } from '../../../foundation/required.ts'

@@ -1,5 +1,6 @@
 // Computes the figures of a phase, such as the finalized heights, the lag of the nodes, the block rate and the
-// producers.
+// producers. A *phase* is a part of a run, given as spans of time. The report shows these figures, and the user's
+// limits bound them. A *round* is one sample of every node.
 
 import type { PhaseFigures } from '../../../api/results/verdict.ts'
 import { meanOf } from '../../../foundation/math/significance.ts'

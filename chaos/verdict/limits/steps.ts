@@ -34,12 +34,14 @@ export function checkSteps(history: RunHistory): NamedResult[] {
   })
 }
 
+/** Returns the limit, evidence and output of a step's finding. `where` says how the command relates to its node. */
 const detailsOf = (runs: readonly CommandRun[], where = 'with the URLs of') => ({
   limit: 'exit code 0',
   evidence: runs.map(run => `${run.name}, ${where} ${run.node}, ${commandEndText(run)}`),
   output: (failedStep({ commands: runs }) ?? runs.at(-1))?.output,
 })
 
+/** Passes if the step succeeded as often as `planned` and hid no slow heal. Otherwise it returns a doubt. */
 function judgeStep(history: RunHistory, name: string, runs: readonly CommandRun[], planned: number): Answer {
   const failed = failedStep({ commands: runs })
   if (failed) return doubts('failed-command', `the step ${failed.name} ${commandEndText(failed)}`)

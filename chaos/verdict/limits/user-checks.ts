@@ -1,5 +1,6 @@
 // One finding for each of the user's checks, which are commands or requests that must succeed. A repeated check must
-// succeed before the faults, and must run during each fault.
+// succeed before the faults, and must run during each fault. A *try* is one execution of a check, and a *miss* is a try
+// that did not succeed.
 
 import { CANNOT_TELL } from '../../../api/experiment/commands.ts'
 import type { CheckRun, CheckTry, UserCheck } from '../../../api/experiment/user-checks.ts'
@@ -67,6 +68,7 @@ export const checkUserChecks = (history: RunHistory): NamedResult[] =>
     }
   })
 
+/** Returns whether a try got no answer from its node, or could not tell whether the node is right. */
 const hasNoResult = ({ exitCode = CANNOT_TELL, problem, isUnanswered }: CheckTry): boolean =>
   isUnanswered ?? (exitCode === CANNOT_TELL && problem === undefined)
 
@@ -94,6 +96,10 @@ function findLostStep(history: RunHistory): Excuse | undefined {
   return findExcuse(history, 'calm', [], { from: Math.min(...steps.map(({ from }) => from)), to })
 }
 
+/**
+ * Decides whether a miss is a failure of the chain, or only a doubt because the check itself, a busy machine or an
+ * interruption may have caused it.
+ */
 function judgeMiss(history: RunHistory, check: UserCheck, run: CheckRun, miss: CheckTry): Answer {
   const { record, faults, lastRoundAt } = history
   const { name, request, everyMs, timeoutMs } = check

@@ -1,4 +1,5 @@
-// The alarms and assertions of clients, as a verdict lists them.
+// Words the alarms and assertions of clients for a verdict. An *alarm* is a panic, a data race or a violated assertion
+// that a client reports.
 
 import { type Alarm, TRANSACTION_PANIC_ALARM } from '../../../api/client/alarm.ts'
 import { shutdownOf } from '../../../api/observing/node-exit.ts'
@@ -15,7 +16,7 @@ const EXIT_SEEN_MS = 250
 
 const MAX_PANIC_REMARKS = 4
 
-const deeds = new Map([
+const phrasesByAlarm = new Map([
   ['race', 'reported a race'],
   ['sanitizer', 'wrote the report of a sanitizer'],
   ['panic', 'logged a panic'],
@@ -24,7 +25,7 @@ const deeds = new Map([
 
 /** Returns a sentence such as `miner-0 reported a race 1.2 s after the last fault: WARNING: DATA RACE (pool.go:31)`. */
 export function alarmText(history: RunHistory, node: string, { name, process, at, text }: Alarm): string {
-  const deed = deeds.get(name) ?? `raised the alarm \`${name}\``
+  const phrase = phrasesByAlarm.get(name) ?? `raised the alarm \`${name}\``
   const { exits = [] } = history.record
   const isInShutdown = exits.some(
     exit =>
@@ -38,7 +39,7 @@ export function alarmText(history: RunHistory, node: string, { name, process, at
   const isBeforeSwap = isInHalt && at < (history.faults?.from ?? 0)
   const inRun = isBeforeSwap ? 'when it halted for the upgrade' : moment(history, at)
   const when = at < history.began ? 'before the run' : isInShutdown ? 'during its shutdown' : inRun
-  return `${node} ${deed}${process ? ` in its process ${process}` : ''} ${when}: ${text}`
+  return `${node} ${phrase}${process ? ` in its process ${process}` : ''} ${when}: ${text}`
 }
 
 /**
@@ -76,8 +77,8 @@ export function transactionPanicRemarks(history: RunHistory): readonly string[] 
 }
 
 /**
- * Returns each `sometimes` and `reachable` that the clients have named, with the node that first reported that it
- * was reached.
+ * Returns each assertion of the kind `sometimes` or `reachable` that the clients have named, with the node that first
+ * reported reaching it. Such an assertion states that some situation should occur.
  */
 export function assertionsOf(history: RunHistory): AssertionState[] {
   const byMessage = Map.groupBy(history.events('assertion'), ({ event }) => event.message)

@@ -1,5 +1,5 @@
 // Judges experiments with `expect: apart`, in which the sides finalize different blocks and keep them. Each side must
-// then be live by itself.
+// then be live by itself. A *side* is a group of nodes on one chain, such as one half of a partition.
 
 import type { BlockRef } from '../../../api/observing/observation.ts'
 import { span } from '../../../foundation/text/format.ts'
@@ -64,6 +64,7 @@ function sidesOf(history: RunHistory): Side[] {
   return sides
 }
 
+/** The finding `healed`. With `expect: apart`, it demands the opposite: that the sides keep their own chains. */
 export function checkHealedOrApart(history: RunHistory): CheckResult {
   const { faults, record, lastRoundAt, deadline } = history
   if (!staysApart(history) || !faults) return checkHealed(history)
@@ -81,6 +82,7 @@ export function checkHealedOrApart(history: RunHistory): CheckResult {
   return { answers: [apart, ...brokenSides(history, sides), ...ofSides], ...fields }
 }
 
+/** Returns the answer on a run that should have ended on several chains, but whose final blocks are all on one. */
 function notApart(history: RunHistory): Answer {
   const { after } = history
   const one = after.find(({ views }) => views.length > 1 && headGroups(views).length === 1)

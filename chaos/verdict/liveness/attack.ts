@@ -1,4 +1,5 @@
 // The finding `attack`: the honest nodes kept the limits that the fault `attack` sets. A run has at most one attack.
+// The *victims* are the targets of the attack, and a *round* is one sample of every node.
 
 import type { AttackTally } from '../../../api/control/attack.ts'
 import { byteText, plural, span } from '../../../foundation/text/format.ts'
@@ -21,7 +22,7 @@ export function checkAttack(history: RunHistory): CheckResult {
   if (!attack) return { answers: [] }
   if (isCutOff(history.record, attack.record, attack.compiled))
     return { answers: [doubts('aborted', 'the journal ends before the attack does')] }
-  const checks = [victimsView, honestDelivery, droppedAttackers, joiningNodes, doubleSigningProofs]
+  const checks = [victimsOnChain, honestDelivery, droppedAttackers, joiningNodes, doubleSigningProofs]
   const parts = [...checks.map(check => check(history, attack)), attackCost(attack.tallies)]
   return {
     answers: parts.flatMap(({ answers }) => answers),
@@ -37,16 +38,16 @@ export function checkAttack(history: RunHistory): CheckResult {
 const tooShort = (text: string): Answer => doubts('too-short', `${text}: make the attack longer`, false)
 
 /** Checks that no victim was off the honest chain for longer than the attack allows. */
-function victimsView(history: RunHistory, { from, to, compiled, action }: AttackWindow): CheckResult {
+function victimsOnChain(history: RunHistory, { from, to, compiled, action }: AttackWindow): CheckResult {
   const { rounds, full } = history
   const { recoverWithinMs: limitMs } = action
   const during = rounds.filter(({ at }) => at >= from && at <= to)
   const bystanders = full.filter(name => !compiled.targets.includes(name))
   // Victims may share a branch, so they count for each other only when there is nobody else.
-  const witnesses = new Set(bystanders.length > 0 ? bystanders : full)
+  const referenceNodes = new Set(bystanders.length > 0 ? bystanders : full)
   const victims = compiled.targets.map(node => ({
     node,
-    ...timeOffChain(during, timelineOf(history, node), witnesses),
+    ...timeOffChain(during, timelineOf(history, node), referenceNodes),
   }))
   const worst = victims.reduce((a, b) => (b.longestMs > a.longestMs ? b : a))
   const describe = ({ node, longestMs }: typeof worst): string =>
@@ -73,12 +74,12 @@ function victimsView(history: RunHistory, { from, to, compiled, action }: Attack
  * counts. `lastMs` is the stretch that had not ended. `atMostMs` is the longest stretch, assuming that the node was
  * also off the chain whenever it could run and was not seen.
  */
-function timeOffChain(rounds: readonly RunRound[], { name, stops }: NodeTimeline, witnesses: ReadonlySet<string>) {
+function timeOffChain(rounds: readonly RunRound[], { name, stops }: NodeTimeline, referenceNodes: ReadonlySet<string>) {
   const time = { longestMs: 0, lastMs: 0, seenMs: 0, atMostMs: 0 }
   let onChainAt = rounds[0]?.at ?? 0
   let before: { at: number; isOff: boolean } | undefined
   for (const round of rounds) {
-    const isOff = isOffChain(round, name, witnesses)
+    const isOff = isOffChain(round, name, referenceNodes)
     if (before && isOff !== undefined) time.seenMs += round.at - before.at
     if (before?.isOff && isOff) time.lastMs += round.at - before.at
     time.atMostMs = Math.max(time.atMostMs, totalMs(partsOutside(stops, { from: onChainAt, to: round.at })))
@@ -93,12 +94,12 @@ function timeOffChain(rounds: readonly RunRound[], { name, stops }: NodeTimeline
 }
 
 /**
- * Returns whether the node has none of the newest blocks of the highest other witness, or undefined if there is nothing
- * to compare.
+ * Returns whether the node has none of the newest blocks of the highest other reference node, or undefined if there is
+ * nothing to compare.
  */
-function isOffChain({ views }: RunRound, node: string, witnesses: ReadonlySet<string>): boolean | undefined {
+function isOffChain({ views }: RunRound, node: string, referenceNodes: ReadonlySet<string>): boolean | undefined {
   const victim = views.find(({ name }) => name === node)
-  const others = views.filter(view => view !== victim && witnesses.has(view.name))
+  const others = views.filter(view => view !== victim && referenceNodes.has(view.name))
   if (!victim || others.length === 0) return undefined
   const newest = highestOf(others).recent.slice(0, MAX_LAG_BLOCKS + 1)
   return !newest.some(hash => victim.recent.includes(hash))

@@ -1,5 +1,6 @@
-// Judges the time between two rounds of a soak. No node is sampled in it, but each keeps its events, and the next round
-// gets them.
+// Judges the time between two rounds of a soak test, for the finding `continuity`. A soak test is a series of runs on
+// one testnet, which are called its rounds. No node is sampled between them, but each node keeps its events, and the
+// next round records those.
 
 import { span } from '../../../foundation/text/format.ts'
 import { POLL_MS } from '../../history/constants.ts'
@@ -69,6 +70,7 @@ function waitsBetweenRounds({ countsFrom, began }: RunHistory, heads: readonly H
  */
 const missedMsOf = ({ from, to }: TimeSpan, limitMs: number): number => to - from - POLL_MS - limitMs
 
+/** Returns an answer for each time in which the chain made no block for longer than `promises.blockWithin` allows. */
 function haltsOf(history: RunHistory, healthy: ReadonlySet<string>): Answer[] {
   return waitsBetweenRounds(history, risesOf(history)).flatMap(({ head, ...time }) => {
     const limitMs = blockOwedWithinMs(history, healthy, time)

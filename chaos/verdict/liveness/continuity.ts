@@ -1,5 +1,6 @@
-// The finding `continuity`: a round of a soak test continues where the previous round ended. The other checks also
-// judge the exits between the two.
+// The finding `continuity`: each round of a soak test continues where the previous round ended. A soak test is a series
+// of runs on one testnet, which are called its rounds. Processes that ended between two rounds are judged by the other
+// checks.
 
 import { can } from '../../../api/abilities.ts'
 import { shortHash } from '../../../api/values/hash.ts'
@@ -19,7 +20,7 @@ export function checkContinuity(history: RunHistory): NamedResult[] {
   const { previous } = history.record
   if (!previous) return []
   const answers = [
-    ...previous.nodes.flatMap(node => changeOf(history, node, previous.endedAt)),
+    ...previous.nodes.flatMap(node => judgeNodeSinceLastRound(history, node, previous.endedAt)),
     ...judgeBetweenRounds(history),
     ...lostValidators(history, previous),
     ...lostSteadyState(history),
@@ -48,7 +49,11 @@ export function checkContinuity(history: RunHistory): NamedResult[] {
 export const hadLoad = ({ operations = [] }: RunRecord): boolean =>
   operations.some(({ kind, outcome }) => kind === 'send' && outcome === 'ok')
 
-function changeOf(history: RunHistory, before: PreviousRound['nodes'][number], from: number): Answer[] {
+/**
+ * Returns an answer if the node got a new process without a recorded exit, or lost a final block, since the time
+ * `from`.
+ */
+function judgeNodeSinceLastRound(history: RunHistory, before: PreviousRound['nodes'][number], from: number): Answer[] {
   const { node, startedAt, finalized } = before
   const [first] = timelineOf(history, node).answers
   if (!first) return []
@@ -67,8 +72,9 @@ function changeOf(history: RunHistory, before: PreviousRound['nodes'][number], f
 }
 
 /**
- * Returns the answers on validators that must stay in the set, but have left it. The check `validators` cannot do this:
- * it sees only what follows the steady state, and a round may allow any validator to leave so that the spare node can.
+ * Returns the answers on validators that must stay in the set, but have left it. The check `validators` cannot do this.
+ * It sees only what follows the steady state, and a round may allow any validator to leave, so that the *spare* node,
+ * which the soak's faults hit, can.
  */
 function lostValidators(history: RunHistory, { validators = [], endedAt }: PreviousRound): Answer[] {
   const startHeight = highestHead(history.rounds.find(({ views }) => views.length > 0))
@@ -86,8 +92,8 @@ function lostValidators(history: RunHistory, { validators = [], endedAt }: Previ
 }
 
 /**
- * Returns a miss if the round reached no steady state. In a first run that only makes the test invalid, but this chain
- * has had a steady state before. A heal that was excused gets one more round.
+ * Returns a missed time limit if the round reached no steady state. In a first run that only makes the test invalid,
+ * but this chain has had a steady state before. A heal that was excused gets one more round.
  */
 function lostSteadyState(history: RunHistory): Answer[] {
   const { record, began: from, lastRoundAt: to } = history
@@ -98,6 +104,7 @@ function lostSteadyState(history: RunHistory): Answer[] {
   return [missedLimit(history, { from, to, missedMs: (1 - RULED_OUT_PACE) * (to - from) }, { text, limit })]
 }
 
+/** Returns a doubt if nodes accepted transactions in earlier rounds, but none in this one. */
 function lostLoad(record: RunRecord, previous: PreviousRound): Answer[] {
   if (!previous.hadLoad || !record.steady || hadLoad(record)) return []
   const why = record.workload?.whyNoSending ?? record.workload?.whyUnsent ?? 'no node accepted a transaction'

@@ -52,19 +52,23 @@ export function checkCrash(history: RunHistory): CheckResult {
   }
 }
 
-/** A node may end by itself while its disk fails or a service is away, and at the halt for an upgrade. */
+/**
+ * Returns the sentence of a pass. It names the nodes that ended by themselves while that was allowed, as when their
+ * disk failed, a service was away, or they halted for an upgrade.
+ */
 function passText({ record, names }: RunHistory): string {
   const ended = names.filter(name => record.exits?.some(exit => exit.node === name && isCrash(exit)))
   if (ended.length === 0) return 'no process ended by itself, and no shutdown failed'
   return `${listed(ended)} ended only when a fault or an interruption explained it, and no other process ended by itself`
 }
 
-const lastWordsOf = ({ events }: RunHistory, exit: NodeExit) =>
+/** Returns the alarm, such as a panic, with which the process ended. */
+const findFatalAlarm = ({ events }: RunHistory, exit: NodeExit) =>
   events('alarm').find(({ node, event }) => node === exit.node && hasEndedWith(exit, event))
 
 /** Returns when a crash began. A process needs some time to end after its panic. */
 function onsetOf(history: RunHistory, exit: NodeExit): TimeSpan {
-  const panicAt = lastWordsOf(history, exit)?.event.at ?? exit.at
+  const panicAt = findFatalAlarm(history, exit)?.event.at ?? exit.at
   const at = panicAt < exit.at && exit.at - panicAt <= ENDING_MS ? panicAt : exit.at
   return { from: at, to: at }
 }
@@ -75,7 +79,7 @@ function crashAnswer(history: RunHistory, crashes: FilledGroup<NodeExit>): Answe
     askedBy !== undefined && sent?.includes('SIGKILL') === true
   const exit = crashes.find(other => !wasKilled(other)) ?? crashes[0]
   const evidence = crashes.length > 1 ? [`${exit.node} crashed ${crashes.length} times in all`] : []
-  const report = lastWordsOf(history, exit)
+  const report = findFatalAlarm(history, exit)
   if (report) evidence.push(...alarmLines(report.event))
   const said = { text: crashText(history, exit), at: exit.at, nodes: [exit.node], evidence }
   if (!exit.askedBy) return fails('proof', { ...said, arose: onsetOf(history, exit) })
@@ -93,7 +97,10 @@ function crashAnswer(history: RunHistory, crashes: FilledGroup<NodeExit>): Answe
   return missedLimit(history, { from, to, node: exit.node, missedMs: (to - from) / 2 }, statement)
 }
 
-/** Where the supervisor reports no ends, a new process shows that the one before it has crashed. */
+/**
+ * Returns a violation if the node got a new process without a fault and without a recorded crash. The previous process
+ * must then have crashed unreported.
+ */
 function unexplainedRestarts(history: RunHistory, { name, processes, crashes }: NodeTimeline): Violation[] {
   const index = crashes.length > 0 ? -1 : processes.findIndex(({ cause }) => cause === 'none')
   if (index < 0) return []

@@ -1,5 +1,6 @@
-// For chains with `blocks: duties`: judges whether each validator fills its slots and votes again. Proposers are drawn
-// by chance, so only the clients know whose slot it was.
+// For chains with `blocks: duties`, such as Ethereum: judges whether each validator fills its slots and votes again
+// after the heal. Proposers are drawn by chance, so only the clients know whose slot it was. This is a part of the
+// finding `validators`.
 
 import type { Participation } from '../../../api/observing/observation.ts'
 import { required } from '../../../foundation/required.ts'
@@ -31,6 +32,7 @@ export function lastParticipationText(history: RunHistory): string {
   return last ? ` (${shareText(last)})` : ''
 }
 
+/** Checks the proposals and the votes of the validators in `work`. It has no answers for other kinds of chain. */
 export function doingDuties(history: RunHistory, work: Work): CheckResult {
   if (history.record.testnet.blocks !== 'duties') return { answers: [] }
   const votes = participations(history).filter(({ absent }) => absent)
@@ -45,6 +47,7 @@ export function doingDuties(history: RunHistory, work: Work): CheckResult {
   }
 }
 
+/** Returns an answer for each validator that has missed its latest slots, or else one that passes. */
 function fillingSlots(history: RunHistory, work: Work, empty: readonly EmptySlot[]): readonly Answer[] {
   const { since, due, chain } = work
   const idle = due.flatMap(({ name }): Answer[] => {
@@ -59,6 +62,7 @@ function fillingSlots(history: RunHistory, work: Work, empty: readonly EmptySlot
   return orPasses(idle, `${plural(empty.length, 'empty slot')} since the heal${who && ` (${who})`}`)
 }
 
+/** Returns an answer for each validator whose vote is missing from the latest epochs, or else one that passes. */
 function voting(history: RunHistory, { since, due }: Work, votes: readonly Participation[]): readonly Answer[] {
   const later = votes.filter(({ beganAt }) => beganAt >= since)
   const last = later.at(-1)

@@ -31,6 +31,10 @@ export function slowFinalityFix(testnet: TestnetFacts): string | undefined {
   return `if finality is always this far behind, ${change} \`chain.promises.finalityDistance\``
 }
 
+/**
+ * Judges each node's final block in the last samples. It must be from after the faults, on the node's own chain, and
+ * not too far below the highest head. The check applies only to a healed chain that is expected to finalize.
+ */
 export function checkFinalizing(history: RunHistory): CheckResult {
   const { record, rounds, after, before, blocks, blocksBetween } = history
   const { testnet, experiment } = record

@@ -1,5 +1,6 @@
 // The finding `halt`: the chain did not halt. Healthy nodes that hold the quorum must make blocks before, during and
-// after the faults. health.ts says when a node is healthy.
+// after the faults. health.ts says when a node is healthy. Blocks are *owed* while that is required. A *core* is a time
+// in which the same nodes were healthy and owed blocks, and a *pause* is a wait for the next block.
 
 import { hasRotation } from '../../../api/testnet/promises.ts'
 import { milliseconds } from '../../../api/values/units.ts'
@@ -43,6 +44,9 @@ interface Pause extends TimeSpan {
   readonly height: number
 }
 
+/**
+ * Fails if the chain paused for too long while it owed blocks, crawled during the faults, or never resumed after them.
+ */
 export function checkHalt(history: RunHistory): CheckResult {
   const { faults } = history
   if (!faults) return { answers: [] }
@@ -62,7 +66,7 @@ export function checkHalt(history: RunHistory): CheckResult {
   const lost = lostQuorumOf(history)
   const answers = [
     ...pauses.flatMap(pause => judgePause(history, pause, partsInside(cores, pause), overcomeMs)),
-    ...coresOf(history).flatMap(core => crawl(history, core, partsInside(sinceFaults, core))),
+    ...coresOf(history).flatMap(core => judgeCrawl(history, core, partsInside(sinceFaults, core))),
     ...(lost ? [lost.answer] : neverResumed(history)),
   ]
   const during = pauses.filter(({ nextAt }) => history.injecting < nextAt && nextAt < faults.to)
@@ -164,7 +168,7 @@ const healthyAt = (health: ReadonlyMap<string, readonly TimeSpan[]>, at: number)
 /** Returns the times in which blocks were owed, with the nodes that were healthy in each. */
 export function coresOf(history: RunHistory, health = healthOf(history)): Core[] {
   const { expected, terms } = history
-  const fedFrom = steadilyFedFrom(history)
+  const fedFrom = steadyLoadFrom(history)
   const times = [...health.values()].flatMap(spans => spans.flatMap(({ from, to }) => [from, to]))
   const edges = [...new Set([...times, fedFrom])].sort((a, b) => a - b)
   const lostAt = lostQuorumOf(history)?.at ?? Infinity
@@ -183,7 +187,7 @@ export function coresOf(history: RunHistory, health = healthOf(history)): Core[]
  * Returns the time from which the chain gets transactions without long pauses. The pause between two bursts may exceed
  * `blockWithin`.
  */
-function steadilyFedFrom({ calm, windows, record: { testnet } }: RunHistory): number {
+function steadyLoadFrom({ calm, windows, record: { testnet } }: RunHistory): number {
   if (burstPeriodMs(testnet.blockIntervalMs) < blockWithinMs(testnet)) return calm.from
   return Math.max(calm.from, ...windows.flatMap(({ compiled, gone }) => (shapeOf(compiled) === 'bursts' ? gone : [])))
 }
@@ -201,8 +205,8 @@ export function owesBlocks(history: RunHistory, present: ReadonlySet<string>, ti
 }
 
 /**
- * Returns a test of whether the present nodes still owe blocks without the taken ones. They may need a bootstrap node
- * to find each other.
+ * Returns a test of whether the `present` nodes still owe blocks if the nodes `taken` are away, as in an interruption.
+ * They may need a bootstrap node to find each other.
  */
 const goesOnWithout =
   (history: RunHistory, present: ReadonlySet<string>) =>
@@ -212,6 +216,9 @@ const goesOnWithout =
     return sides.some(side => owesBlocks(history, present.intersection(new Set(side)), time))
   }
 
+/**
+ * Returns the waits from each new head of a healthy node to the next one, from the end of the testnet's start-up on.
+ */
 function pausesOf(history: RunHistory): Pause[] {
   // Where the undisturbed nodes owe blocks by themselves, a head that only a delayed node has does not end their wait.
   const undisturbed = unionOf(coresOf(history))
@@ -290,12 +297,13 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
 }
 
 /**
- * Returns a miss if the chain crawled during the faults: no single pause was too long, but several together were. In a
- * rotation only a missing validator costs a timeout, so the waits between two of its turns add up. Its absence may also
- * cost the block before its own, as in HotStuff. The rule applies to at most one missing validator, because several can
- * cost timeouts in consecutive blocks. After the faults, the check `pace` takes over.
+ * Returns a missed time limit if the chain crawled during the faults: no single pause was too long, but several
+ * together were. Where validators take turns, only a missing validator costs a timeout, so the waits between two of its
+ * turns add up. Its absence may also cost the block before its own, as in HotStuff. The rule applies to at most one
+ * missing validator, because several can cost timeouts in consecutive blocks. After the faults, the check `pace` takes
+ * over.
  */
-function crawl(history: RunHistory, { from, to, healthy }: Core, pauses: readonly Pause[]): Answer[] {
+function judgeCrawl(history: RunHistory, { from, to, healthy }: Core, pauses: readonly Pause[]): Answer[] {
   const { testnet } = history.record
   const weights = validatorsAt(history, from)
   const present = healthy.intersection(weights)

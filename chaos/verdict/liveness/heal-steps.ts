@@ -1,5 +1,6 @@
-// Finds the steps between the end of the faults and one common head. They explain a slow heal, and do not change the
-// result.
+// Finds the milestones between the end of the faults and one common head: when the last broken connection was closed,
+// when nodes first reached each other across the cut, and when all had caught up. The finding `healed` shows them to
+// explain a slow heal. They do not change the result.
 
 import type { RunHistory } from '../../history/history.ts'
 import { heightAt } from '../../history/rounds.ts'

@@ -1,4 +1,5 @@
-// The finding `healed`: all nodes were back on one growing chain within `heal.within`, and stayed on it.
+// The finding `healed`: all nodes were back on one growing chain within `heal.within`, and stayed on it. A *round* is
+// one sample of every node.
 
 import type { Verdict } from '../../../api/results/verdict.ts'
 import { type JoinTime, joinText } from '../../../api/testnet/join-time.ts'
@@ -34,6 +35,7 @@ import { lostQuorumOf } from './lost-quorum.ts'
 import { haltedHeight, stateOf } from './network-state.ts'
 import { whyPrunedAway } from './pruned.ts'
 
+/** Judges the time of the heal, whether it lasted, the nodes that join later, and bans of honest peers. */
 export function checkHealed(history: RunHistory): CheckResult {
   const { faults, record, after } = history
   if (!faults) return { answers: [] }
@@ -43,7 +45,7 @@ export function checkHealed(history: RunHistory): CheckResult {
     return { answers: [doubts('too-short', `there are no samples from ${timePhrasesOf(history).after}`)], limit }
   const timed = sinceCalm(history)
   const heal = healOf(timed)
-  const timing = heal ? inTime(timed, heal) : notHealed(timed, last)
+  const timing = heal ? judgeHealTime(timed, heal) : notHealed(timed, last)
   const steps = healSteps(timed)
   const deepest = deepestReorgs(history, { from: faults.from, to: Infinity })
   const deepestBlocks = Math.max(0, ...deepest.values())
@@ -71,7 +73,7 @@ function raisedLimitRemark({ record: { experiment }, faults, deadline }: RunHist
 }
 
 /** Judges whether a network that has healed did so in time. */
-function inTime(history: RunHistory, { first, last, at, splits }: Heal): Answer {
+function judgeHealTime(history: RunHistory, { first, last, at, splits }: Heal): Answer {
   const { deadline, after, record } = history
   const faults = faultSpanOf(history)
   const height = haltedHeight(history)

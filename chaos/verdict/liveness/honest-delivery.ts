@@ -1,5 +1,5 @@
-// During an attack, the share `attack.timelyBlocks` of the honest blocks must reach the honest nodes within twice the
-// usual time.
+// A part of the finding `attack`: during an attack, the share `attack.timelyBlocks` of the honest blocks must reach the
+// honest nodes within twice the time that they took before the faults.
 
 import type { AttackTally } from '../../../api/control/attack.ts'
 import { median, quantile } from '../../../foundation/math/statistics.ts'
@@ -17,12 +17,13 @@ import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { disturbsNodes, skewsClocks } from '../../model/traits.ts'
 import { type Answer, type CheckResult, doubts, fails, passes } from '../answer.ts'
 
+/** The way of one block from the node that made it to one other node. */
 interface Delivery {
   readonly maker: string
   readonly node: string
   readonly height: number
   readonly madeAt: number
-  /** Infinite if the block never arrived. */
+  /** How long the block took to arrive, or Infinity if it never did. */
   readonly ms: number
 }
 
@@ -117,6 +118,7 @@ function deliveriesOf(history: RunHistory, nodes: readonly string[], time: TimeS
     )
 }
 
+/** An attack with the time in which it was in force, its settings, and what the attackers have counted. */
 export interface AttackWindow extends Window {
   readonly action: AttackAction
   readonly tallies: readonly AttackTally[]

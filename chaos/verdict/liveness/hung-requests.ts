@@ -1,4 +1,5 @@
-// Finds the times in which a healthy node followed the chain, but let all requests of one kind time out.
+// Finds the times in which a healthy node followed the chain, but let all requests of one kind time out. The finding
+// `responsive` counts each such time as a *spell*, which is a time in which a node does not do its work.
 
 import type { Operation } from '../../../api/workload/operations.ts'
 import { required } from '../../../foundation/required.ts'
@@ -20,7 +21,7 @@ const requestNames: Readonly<Record<Operation['kind'], string>> = {
   events: 'query of events',
 }
 
-/** A full mempool may keep a send waiting. */
+/** Returns whether a request timed out. A send to a full mempool does not count, because it may have to wait. */
 const hasHung = (operation: Operation): boolean =>
   operation.hasTimedOut === true && !(operation.kind === 'send' && operation.isPoolFull)
 

@@ -1,4 +1,6 @@
-// Decides whether the chain's signing window explains that a validator has left the set or lost weight (ADR 21).
+// Decides whether a chain was right to jail a validator, which means to remove it from the set or reduce its weight
+// (ADR 21). A chain with a *signing window*, as in Cosmos, jails a validator that has missed too many of the last
+// blocks. The findings `validators` and `continuity` use this.
 
 import { hasSignatureOf } from '../../../api/observing/signers.ts'
 import { plural } from '../../../foundation/text/format.ts'

@@ -1,5 +1,5 @@
-// A chain has to stand still if its own validator set leaves the running nodes without a quorum. Such a run neither
-// fails nor passes.
+// Recognizes a chain whose own validator set leaves the running nodes without a quorum, as after validators were
+// jailed. Such a chain has to stand still, so the checks of liveness neither fail nor pass.
 
 import { isFinalByVotes } from '../../../api/testnet/promises.ts'
 import { percentText } from '../../../foundation/text/format.ts'
@@ -60,7 +60,10 @@ export const lostQuorumOf = oncePerHistory((history): { at: number; answer: Answ
   return { at, answer: { ...doubts('no-quorum', { text, at }, isOpen), delaysStage: true } }
 })
 
-/** Returns a check that demands no progress of a chain that has lost its quorum. Its proofs still count. */
+/**
+ * Wraps a check so that it demands no progress of a chain that has lost its quorum. Its proofs, which are
+ * contradictions in the record, still fail the run.
+ */
 export const whileQuorumLasts =
   (check: (history: RunHistory) => CheckResult) =>
   (history: RunHistory): CheckResult => {

@@ -1,4 +1,5 @@
-// Describes the state of the network for the findings `halt` and `healed`. It does not change the result.
+// Describes the state of the network for the findings `halt` and `healed`. It does not change the result. A *round* is
+// one sample of every node.
 
 import { shortHash } from '../../../api/values/hash.ts'
 import { required } from '../../../foundation/required.ts'

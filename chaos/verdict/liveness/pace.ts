@@ -39,6 +39,7 @@ interface Pace {
   readonly after: readonly number[]
 }
 
+/** Compares the times between blocks after the heal with those before the faults, and with `chain.blockInterval`. */
 export function checkPace(history: RunHistory): CheckResult {
   const { record, began, injecting, lastRoundAt } = history
   const heal = healOf(history)
@@ -75,11 +76,15 @@ export function checkPace(history: RunHistory): CheckResult {
 function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
   const { record, began, injecting, lastRoundAt, deadline } = history
   const { time, before, after } = pace
-  const partOf = (time: TimeSpan, lostMs = lateMs): number =>
+  /** Returns the share of a time that was not lost to a late machine. */
+  const usableShareOf = (time: TimeSpan, lostMs = lateMs): number =>
     1 - lostMs(history, time) / Math.max(1, time.to - time.from)
   const steady = { from: began, to: injecting }
   // A baseline may look slow because the machine was late, and says nothing if that alone halved the rate.
-  const speedUp = partOf(steady, lateTimersMs) < RULED_OUT_PACE ? 0 : Math.min(1, partOf(steady) / partOf(time) || 0)
+  const speedUp =
+    usableShareOf(steady, lateTimersMs) < RULED_OUT_PACE
+      ? 0
+      : Math.min(1, usableShareOf(steady) / usableShareOf(time) || 0)
   // It may also look slow because of a few uneven times. In a lottery all times are uneven.
   const scale = speedUp * (record.testnet.blocks === 'lottery' ? 1 : 1 - relativeError(before))
   const usualMs = usualIntervalMs(history, pace, longestMeasuredMs(record.testnet), scale)
@@ -88,7 +93,7 @@ function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
   const slower = `the chain is slower since the heal: ${text}`
   // Lateness that was there before the faults explains no difference. One late timer can inflate it, so only the margin
   // of the test counts.
-  const part = Math.min(1, partOf(time) / Math.max(partOf(steady), USUAL_PACE))
+  const part = Math.min(1, usableShareOf(time) / Math.max(usableShareOf(steady), USUAL_PACE))
   // The next stage waits only for a rate that would fail if it stayed. A search keeps its machine late for minutes.
   const gapMs = Math.max(meanOf(after) || 0, (time.to - time.from) / (pace.made + 1))
   const delaysStage = gapMs * part * USUAL_PACE > usualIntervalMs(history, pace, record.testnet.blockIntervalMs, 1)
@@ -145,8 +150,8 @@ function workingShare(history: RunHistory, time: TimeSpan): number {
 }
 
 /**
- * Returns the statistical tests of whether the chain is slower. `part` is the share of the time that the nodes had for
- * their work.
+ * Returns the p-values of three tests of whether the chain is slower. `part` is the share of the time that the nodes
+ * had for their work, and `scale` multiplies the mean interval from before the faults.
  */
 function testsOf(history: RunHistory, pace: Pace, part: number, scale: number) {
   const { testnet } = history.record

@@ -1,4 +1,5 @@
-// A node cannot catch up when all its peers have deleted the blocks that it missed (ADR 21).
+// Recognizes a node that cannot catch up because all its peers have pruned the blocks that it missed (ADR 21). The
+// finding `healed` is then inconclusive instead of failed. A *round* is one sample of every node.
 
 import { plural } from '../../../foundation/text/format.ts'
 import type { RunHistory } from '../../history/history.ts'

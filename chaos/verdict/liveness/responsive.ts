@@ -76,8 +76,8 @@ export function checkResponsive(history: RunHistory): CheckResult {
 }
 
 /**
- * A node that restarts by itself for an upgrade must be back in the declared time, unless a fault stopped or slowed
- * it meanwhile.
+ * Returns a missed time limit if a node that restarts by itself for an upgrade was not back in the declared time. A
+ * node that a fault stopped or slowed meanwhile is not judged.
  */
 function lateReturns(history: RunHistory, { name: node, answers, stops, slowed }: NodeTimeline): Answer[] {
   return history.halts.flatMap(({ from, to: dueAt, height, ...halt }) => {
@@ -90,6 +90,10 @@ function lateReturns(history: RunHistory, { name: node, answers, stops, slowed }
   })
 }
 
+/**
+ * Returns at most one answer on a node's spells of one kind. They fail if they add up to more than `limitMs`, and are a
+ * doubt if a late machine or a lost request can explain that. `what` describes a spell, after the node's name.
+ */
 function judgeSpells(
   history: RunHistory,
   node: string,
@@ -152,7 +156,7 @@ function hangsOf(history: RunHistory, { name, silences }: NodeTimeline): Hang[] 
       // A busy machine also delays the queries of all nodes alike, but only by the share of the CPU that it withholds.
       const slowestMs = usualMs * slowdownOf(history, time, name)
       const queryMs = lostMs > 0 ? Math.min(slowestMs, othersGapMs(history, name, time)) - usualMs : 0
-      const certainMs = isWitnessed(history, time) ? Math.max(0, ms - Math.max(lostMs, queryMs)) : 0
+      const certainMs = isReliablyObserved(history, time) ? Math.max(0, ms - Math.max(lostMs, queryMs)) : 0
       return { ...time, ms, certainMs, mayBeLostRequest: isSingle && !hasBlockToReport(history, time) }
     })
 }
@@ -214,7 +218,7 @@ function othersGapMs(history: RunHistory, node: string, { from, to }: TimeSpan):
  * Returns whether the runner can have observed a silence reliably. A runner that has lost its network hears from no
  * node and no sidecar, but it does not stay that way for all of `heal.within`.
  */
-function isWitnessed(history: RunHistory, time: TimeSpan): boolean {
+function isReliablyObserved(history: RunHistory, time: TimeSpan): boolean {
   const { rounds, record } = history
   const inside = rounds.filter(({ at }) => at > time.from && at < time.to)
   return (

@@ -104,7 +104,7 @@ export function checkValidators(history: RunHistory): CheckResult {
  * Returns the time after which a block shows that its validator has survived the last boundary, and the last change of
  * the set that a fault has made.
  */
-function pastEventsAt(history: RunHistory): number {
+function afterLastChangeAt(history: RunHistory): number {
   const changes = history.windows.flatMap(({ compiled, to }) => (compiled.traits.changesValidators ? to : []))
   return Math.max(lastCrossedAt(history), ...changes) + BOUNDARY_BLOCKS * history.record.testnet.blockIntervalMs
 }
@@ -137,6 +137,7 @@ const mayNameOthers = ({ record: { testnet }, events }: RunHistory): boolean =>
 const producerGap = (history: RunHistory): Gap =>
   (mayNameOthers(history) ? unknownProducers : unnamedProducers)(history.record.testnet)
 
+/** Returns a gap if the validator set may change, but the nodes report no set that Trellis can match to its nodes. */
 function unreportedSet({ eras, record: { testnet, samples } }: RunHistory): Gap[] {
   if (eras.length > 0 || testnet.validators !== 'changing') return []
   const name = samples.find(({ status }) => status?.validators)?.status?.validators?.members[0]?.key
@@ -223,7 +224,7 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
   const idleIn = (candidates: readonly BlockFacts[]): RunNode[] =>
     due.filter(({ name }) => testnet.blocks !== 'leader' && candidates.every(({ maker }) => maker !== name))
   const idle = idleIn(chain)
-  const pastAt = pastEventsAt(history)
+  const pastAt = afterLastChangeAt(history)
   const unproven = idleIn(chain.filter(({ madeAt }) => madeAt >= pastAt))
   const aimed = new Set(
     windows
@@ -292,8 +293,8 @@ function turnsBefore(history: RunHistory): Map<string, number> {
 }
 
 /**
- * Counts the blocks and empty slots since the last block that may be the validator's. A block that names no producer
- * may be.
+ * Counts the blocks and empty slots since the validator's last block. A block that names no producer, or a hole in the
+ * recorded chain, may be the validator's block, and so ends the count too.
  */
 function missedBy(history: RunHistory, name: string, chain: readonly BlockFacts[], since: number) {
   const lastIndex = chain.findIndex(
@@ -338,7 +339,7 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
   const calm = steady.length >= REPEATS ? steady : earlier
   const recent = chain.filter(({ hash }) => unsigned.has(hash))
   if (calm.length === 0 || recent.length === 0) return { answers: [] }
-  const pastAt = pastEventsAt(history)
+  const pastAt = afterLastChangeAt(history)
   const answers = due.flatMap(({ name, validator = '' }): Answer[] => {
     const joinedAt = Math.max(validatorSince(history, name), history.newcomers.get(name)?.followsAt ?? -Infinity)
     const isSigned = ({ hash }: BlockFacts): boolean => !unsigned.get(hash)?.has(validator)

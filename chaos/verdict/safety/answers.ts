@@ -1,5 +1,7 @@
-// The finding `answers`: an answer about a block is the same on every node and at every time, and a node keeps giving
-// it (ADR 13).
+// The finding `answers`: what a client's API answers about a block is the same on every node and at every time, and a
+// node keeps giving that answer (ADR 13). The runner has already compared the answers, and recorded the pairs that
+// differ. A *try* is one question to one node, with its error if it had one. The type `Answer` is something else: one
+// sentence of this check's result.
 
 import { can } from '../../../api/abilities.ts'
 import {

@@ -44,6 +44,7 @@ const knowsAllWeights = ({ record: { testnet }, eras, names }: RunHistory): bool
 const describesFinality = ({ finality, finalityDistance }: TestnetFacts): boolean =>
   finality !== 'reported' || finalityDistance !== undefined
 
+/** Returns the gap of a run without any final block, with the fix that suits the testnet's file. */
 function withoutFinalBlock(testnet: TestnetFacts): Gap {
   if (testnet.unreported?.includes('finalized')) return unmappedFinality
   if (!describesFinality(testnet)) return unknownFinality

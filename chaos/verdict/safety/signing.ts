@@ -1,4 +1,5 @@
-// The finding `signing`: no node has proof that an honest validator signed twice.
+// The finding `signing`: no node has proof that an honest validator signed twice. A validator is not honest once its
+// *twin* has run, which is a second node with its key.
 
 import { listed } from '../../../foundation/text/listed.ts'
 import { twinnedSince, twinRemarks } from '../../faults/twins/reactions.ts'
@@ -30,9 +31,9 @@ export function checkSigning(history: RunHistory): CheckResult {
   if (proofs.length === 0 && !reportsDoubleSigning) return { answers: [], remarks, gaps }
   const offences = [...Map.groupBy(proofs, ({ event }) => event.producer)].map(([producer, its]) => {
     const { at, height } = its.reduce((a, b) => (b.event.at < a.event.at ? b : a)).event
-    const witnesses = listed([...new Set(its.map(({ node }) => node))])
+    const reporters = listed([...new Set(its.map(({ node }) => node))])
     const node = honest.get(producer)
-    const evidence = [`${witnesses} had the proof ${moment(history, at)}`]
+    const evidence = [`${reporters} had the proof ${moment(history, at)}`]
     return { at, nodes: node ? [node] : [], text: `${node ?? producer} signed twice at height ${height}`, evidence }
   })
   const against = remarks.length > 0 ? ' against a validator without a twin' : ''

@@ -52,11 +52,16 @@ function gapsOf({ full, expected }: RunHistory, reports: Reports, compared: numb
   return compared > 0 ? [] : [{ reason, fix: 'keep two nodes running', isPromised: reporting.size > 1 }]
 }
 
+/** The nodes that reported the same value. `name` is that value as it is shown, and `its` are their reports. */
 type Side = { readonly name: string; readonly its: Reports }
 type Place = { readonly height: number; readonly at: number }
 
 const nodesOf = ({ its }: Side): string[] => [...new Set(its.map(({ node }) => node))]
 
+/**
+ * Returns the violation of nodes that disagree on `what` at one height. It blames the nodes outside the largest side,
+ * or only the `odd` ones if those are all among them.
+ */
 function divergence(
   history: RunHistory,
   what: string,

@@ -1,5 +1,6 @@
-// Judges whether the data of a service agrees with that of its node. The chain moves on between the two requests, and
-// even a sound service lags, so only a lasting difference can fail a run.
+// Judges whether the data of a service, such as an indexer, agrees with that of its node. A *reading* asks both with
+// the requests in the service's `compare`. The chain moves on between the two requests, and even a sound service lags,
+// so only a lasting difference can fail a run.
 
 import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'

@@ -1,5 +1,6 @@
-// Finds out whether the reorgs of a run have tested a service. A reorg has done so only if the service had a block that
-// the reorg reverted.
+// Finds out whether the reorgs of a run have tested a service, such as an indexer. A reorg has done so only if the
+// service had a block that the reorg reverted. Otherwise the run has a *gap*, which is a promise that it did not test.
+// A *reading* is one poll of the service's progress.
 
 import type { Gap } from '../../../api/results/verdict.ts'
 import { hashKey } from '../../../api/values/hash.ts'

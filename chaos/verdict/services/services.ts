@@ -1,5 +1,6 @@
 // One finding for each service: it did not crash, it caught up after the heal, and its data agrees with that of its
-// node. A service is a program beside the chain, such as an indexer.
+// node. A service is a program beside the chain, such as an indexer. A *reading* is one poll of its progress and its
+// data.
 
 import { hasFinishedTask } from '../../../api/observing/node-exit.ts'
 import type { Gap } from '../../../api/results/verdict.ts'
@@ -24,6 +25,10 @@ import { untestedByReorgs } from './dead-blocks.ts'
 
 const ALLOW_EXITS = 'if it is meant to end, list it in `spec.compose.allowExits`'
 
+/**
+ * Returns the result for one service. It judges the progress only if the service has `progress`, and the data only if
+ * it has `compare`.
+ */
 export function checkService(history: RunHistory, service: RunService): CheckResult {
   const { name, uses, hasProgress, hasCompare } = service
   const { faults, record, stopped } = history

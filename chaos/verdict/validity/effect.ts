@@ -70,6 +70,7 @@ const ownEffects = (history: RunHistory) => effectsOf(history).filter(({ window 
 const byFault = (history: RunHistory) =>
   Map.groupBy(ownEffects(history), ({ window }) => writtenName(window.compiled.fault))
 
+/** Returns the answer on one fault of the file. It passes if enough of the fault's repetitions took effect. */
 function judgeFault(history: RunHistory, name: string, repetitions: readonly WindowEffect[]): Answer {
   const [doubt] = unproven(repetitions).sort((a, b) => Number(b.holds === false) - Number(a.holds === false))
   if (doubt) {
@@ -127,8 +128,9 @@ function hasLapsed({ rounds, ended }: RunHistory, { compiled, record }: Window):
 }
 
 /**
- * Returns a doubt if the runner stood still for so long that a lease may have run out before the fault was to end.
- * A fault with hits has one lease for its whole time, and `hasLapsed` covers those that last until the end of the run.
+ * Returns a doubt if the runner stood still for so long that the fault's lease may have run out early. A fault ends by
+ * itself unless the runner renews that lease. A fault on processes (`hits`) has one lease for its whole time, and
+ * `hasLapsed` covers the faults that last until the end of the run.
  */
 function missedRenewal(history: RunHistory, { compiled, record, to }: Window): Answer[] {
   if (record.hits || isLasting(compiled) || isMomentary(compiled.traits) || !hitsThisTestnet(compiled)) return []

@@ -1,8 +1,10 @@
-// Compares what the headers of the final chain commit to with what the wallets have computed from the blocks.
+// A part of the finding `results`: compares the hashes in the block headers of the final chain, such as the root of the
+// receipts, with what Trellis' wallets have computed from the content of the blocks. A *reading* is one node's answer
+// with that content.
 //
 // Many chains have the API of a standard, but hash in their own way. So a field is demanded only if it was right in
-// some block of the same format. A chain with other rules cannot get a hash right by accident. It can for `gasUsed` and
-// `logsBloom`, so the wallet restricts these two further (ADR 13).
+// some block of the same format. A chain with other rules cannot get a hash right by accident. That can happen for
+// `gasUsed` and `logsBloom`, so the wallet restricts these two further (ADR 13).
 
 import type { BlockReading } from '../../../api/workload/operations.ts'
 import { required } from '../../../foundation/required.ts'

@@ -1,4 +1,6 @@
-// Decides which failed operations a node had promised to serve. ../lasting-errors.ts judges them.
+// Decides which failed operations a node had promised to serve. ../lasting-errors.ts judges them. An *operation* is one
+// request of the workload: a send, a read, a query of events, or a lookup of a transaction by its id. A request is
+// *owed* if the node had to serve it.
 
 import { shortHash } from '../../../api/values/hash.ts'
 import type { Operation, OperationOf } from '../../../api/workload/operations.ts'

@@ -1,4 +1,5 @@
-// Compares the events that a node gave for a range of blocks with those of the transactions in these blocks.
+// Compares the events that a node gave for a range of blocks with those of the transactions in these blocks. This is a
+// part of the finding `reads`. The events are those that transactions emit, such as the logs of an EVM.
 
 import { hashKey, shortHash } from '../../../api/values/hash.ts'
 import type { OperationOf } from '../../../api/workload/operations.ts'
@@ -66,7 +67,7 @@ export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTall
     return void tally.wrong(query, 'events', () =>
       fails(
         'proof',
-        differs(
+        describeDifference(
           history,
           query,
           outside.height,
@@ -91,9 +92,14 @@ export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTall
     const [expected] = lists
     if (!expected || lists.includes(undefined)) continue
     if (seen.length > 0 && range.isCertain && !(range.mayHaveUnseen && height > reaching))
-      return void tally.wrong(query, 'events', () => fails('proof', differs(history, query, height, expected, seen)))
+      return void tally.wrong(query, 'events', () =>
+        fails('proof', describeDifference(history, query, height, expected, seen)),
+      )
     const owed = seen.length === 0 && blocks.find(block => owesIndex(history, query, block))
-    const said = () => ({ ...differs(history, query, height, expected, seen), limit: indexLimitText(history) })
+    const said = () => ({
+      ...describeDifference(history, query, height, expected, seen),
+      limit: indexLimitText(history),
+    })
     if (owed) return void tally.wrong(query, 'no events', () => indexWasLate(history, query, owed, said()))
     isSuspect = true
   }
@@ -102,7 +108,14 @@ export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTall
   else tally.cannotTell(query, 'unread')
 }
 
-function differs(history: RunHistory, query: Query, height: number, expected: Events, seen: Events): Statement {
+/** Describes the first event of a block in which the node's answer differs from the expected list. */
+function describeDifference(
+  history: RunHistory,
+  query: Query,
+  height: number,
+  expected: Events,
+  seen: Events,
+): Statement {
   const { node, end, fromHeight, toHeight, events = [] } = query
   const place = firstDifference(expected, seen)
   const pair = [expected[place], seen[place]]

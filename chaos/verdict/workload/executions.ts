@@ -1,4 +1,5 @@
-// Finds the executions that the final chain must not have. Only successful ones count, because a sound chain may list a
+// Finds the executions that the final chain must not have: a transaction that ran twice, two that spend the same nonce
+// or coin, and one that a node had refused. Only successful executions count, because a sound chain may list a
 // transaction again, or both of a conflict, and reject it when it executes the block.
 
 import { MAX_SHOWN_OPERATIONS } from '../../../api/results/verdict.ts'

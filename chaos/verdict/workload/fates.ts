@@ -1,4 +1,5 @@
-// What became of each transaction that a node accepted and that the results of the final chain do not list.
+// Decides the *fate* of each transaction that a node accepted and that the results of the final chain do not list. The
+// finding `transactions` counts the fates. A block is *unread* if the workload did not get its results.
 
 import { mayForgetBlocks } from '../../../api/testnet/promises.ts'
 import { hashKey } from '../../../api/values/hash.ts'
@@ -202,6 +203,10 @@ const winners = oncePerHistory(history => {
   return new Map(log.conflicts.entries().map(([spent, rivals]) => [spent, winnerOf([...rivals])]))
 })
 
+/**
+ * Returns the fate of a transaction that nothing else explains, by how long it has waited. `isGone` means that there is
+ * evidence that its node no longer has it.
+ */
 function fateByTime(history: RunHistory, send: OperationOf<'send'>, readyAt: number, isGone: boolean): Fate {
   const { record, deadline, ended } = history
   const { experiment, testnet, phases } = record

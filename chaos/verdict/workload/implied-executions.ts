@@ -1,5 +1,6 @@
-// Finds lookups that missed a transaction of an unread block. If results come from the node's index, one missing entry
-// makes its whole block unreadable. But a transaction must have been executed if one that follows it was.
+// A part of the finding `lookups`: finds lookups that missed a transaction of an *unread* block, which is one whose
+// results the workload could not get. If results come from the node's index, one missing entry makes its whole block
+// unreadable. But a transaction must have been executed if its successor was, such as the one with the next nonce.
 
 import { shortHash } from '../../../api/values/hash.ts'
 import { blockTreeOf } from '../../history/chain/block-tree.ts'
@@ -16,6 +17,7 @@ import { unreadPart } from './fates.ts'
 import { indexWasLate, owesIndex, symptomOfMiss } from './owed-index.ts'
 import type { AnswerTally } from './tally.ts'
 
+/** Counts each such lookup as wrong in `tally`, if its node had to have indexed the block by then. */
 export function judgeImpliedExecutions(history: RunHistory, tally: AnswerTally): void {
   const { holes } = unreadPart(history)
   const { log } = workloadOf(history)

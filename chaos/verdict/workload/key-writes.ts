@@ -1,5 +1,6 @@
-// Collects the writes that were sent to each key. They explain reads that the recorded blocks do not, and can prove
-// that a read is stale.
+// Collects the writes that were sent to each key of the chain's state, for the finding `reads`. They explain reads that
+// the recorded blocks do not, and can prove that a read is stale. An *amount* is a key to which transactions add, such
+// as a balance. The *settled height* is the one up to which no unseen fork can have changed the chain.
 
 import type { OperationOf, StateChange } from '../../../api/workload/operations.ts'
 import { required } from '../../../foundation/required.ts'
@@ -28,6 +29,7 @@ interface Movement extends Write {
 export const magnitude = (amount: bigint): bigint => (amount < 0n ? -amount : amount)
 const larger = (a: bigint, b: bigint): bigint => (a > b ? a : b)
 
+/** All writes to one key. */
 export class KeyWrites {
   /** The writes of each value. */
   readonly values = new Map<string | null, Write>()
@@ -104,10 +106,12 @@ export class KeyWrites {
     return this.acknowledged[lastIndexUpTo(this.acknowledged, ({ end }) => end, at - 1)]
   }
 
+  /** Notes a write that the nodes refused, and that no block has. */
   refuse(change: StateChange): void {
     this.#hasRefusedWrite ||= 'set' in change
   }
 
+  /** Notes a write that was sent or executed. `height` is that of its block, or Infinity if that is not known. */
   add(change: StateChange, height: number, send: Send | undefined): void {
     const sentAt = send?.start ?? -Infinity
     const value = 'set' in change ? change.set : undefined

@@ -1,5 +1,6 @@
 // The finding `lookups`: every node finds the transactions of its blocks by their ids, and names the right block and
-// result.
+// result. A *lookup* asks a node for one transaction by its id, and a *miss* is a lookup that did not name the block of
+// an executed transaction.
 
 import { isCrash, stopSignalOf } from '../../../api/observing/node-exit.ts'
 import { shortHash } from '../../../api/values/hash.ts'
@@ -208,11 +209,13 @@ function findCrashAbove(history: RunHistory, lookup: Lookup, block: TreeBlock): 
 
 const isUnclean = (exit: NodeExit): boolean => isCrash(exit) || !stopSignalOf(exit)
 
+/** Returns the operations to show as evidence: the first send of the transaction, and the lookup. */
 const withSend = (history: RunHistory, lookup: Lookup) => [
   ...(workloadOf(history).log.find(lookup.id)?.sends.slice(0, 1) ?? []),
   lookup,
 ]
 
+/** Returns the failure of a lookup that named a wrong block or a wrong result. */
 function misplaced(history: RunHistory, lookup: Lookup, executions: readonly RecordedExecution[]): Answer {
   const { node, id, end, height, block, succeeded } = lookup
   const placeText = (succeeded = true, height?: number, hash?: string): string =>
@@ -235,6 +238,10 @@ function misplaced(history: RunHistory, lookup: Lookup, executions: readonly Rec
   })
 }
 
+/**
+ * Returns the answer on `count` transactions of a block that the node did not find. `last` is its last miss, and
+ * `ended` is the end of a process that may have lost them from the index.
+ */
 function notFound(history: RunHistory, last: Lookup, block: TreeBlock, count: number, ended?: LastMoment): Answer {
   const { node, id, end } = last
   const what = `${count} of ${plural(resultsOfBlock(block).transactions.length, 'transaction')} of its block ${block.height}`

@@ -1,4 +1,5 @@
-// Finds the transactions of Trellis' own wallets that failed in their blocks, although nothing can make them fail.
+// Finds the transactions of Trellis' own wallets that failed in their blocks, although nothing can make them fail. This
+// is a part of the finding `results`.
 
 import type { Gap } from '../../../api/results/verdict.ts'
 import { shortHash } from '../../../api/values/hash.ts'

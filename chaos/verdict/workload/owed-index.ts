@@ -1,4 +1,5 @@
-// Decides for which blocks a node must serve lookups and events.
+// Decides which blocks a node must have in its index, so that it has to find their transactions by id and serve their
+// events. Such a block is *owed*. The findings `lookups` and `reads` use this.
 
 import type { Operation, OperationOf } from '../../../api/workload/operations.ts'
 import { required } from '../../../foundation/required.ts'

@@ -1,4 +1,5 @@
-// Counts the keys that the workloads have written, and those that were read back.
+// Counts the keys of the chain's state that the workloads have written, and those that were read back with the right
+// value. The finding `reads` shows that share in the title of a pass.
 
 import { RESPONDS_WITHIN_MS } from '../../history/constants.ts'
 import type { RunHistory } from '../../history/history.ts'

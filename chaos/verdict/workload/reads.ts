@@ -1,5 +1,7 @@
-// The finding `reads`: each read equals the replayed state at a block that its node can have had at that time
-// (ADR 13). chaos/history/workload/replay.ts computes those states.
+// The finding `reads`: each read equals the replayed state at a block that its node can have had at that time (ADR 13).
+// chaos/history/workload/replay.ts computes those states. The replay gives the state of a key as a *base* value plus
+// the sum added since. A base is often unknown, as with an initial balance, and the first reads then reveal it. A
+// *range* is the set of heads that the node can have had during a read.
 
 import { type OperationOf, OWN_KEY_PREFIX } from '../../../api/workload/operations.ts'
 import { required } from '../../../foundation/required.ts'
@@ -36,7 +38,8 @@ interface LearnedBase {
 export const checkReads = oncePerHistory(judgeReads)
 
 /**
- * `oddAroundRestarts` counts the reads that looked wrong while the head of their node was unknown. They prove nothing.
+ * Judges all reads and queries of events. `oddAroundRestarts` counts the reads that looked wrong while the head of
+ * their node was unknown. They prove nothing.
  */
 function judgeReads(history: RunHistory): CheckResult & { readonly oddAroundRestarts?: number } {
   const { read: all = [], events = [] } = operationsByKind(history)
@@ -92,6 +95,7 @@ function judgeReads(history: RunHistory): CheckResult & { readonly oddAroundRest
 
 const hasValue = (read: OperationOf<'read'>): read is Read => read.outcome === 'ok' && read.value !== undefined
 
+/** Returns whether the read comes from the user's own workload. */
 const isOwn = ({ key }: OperationOf<'read'>): boolean => key.startsWith(OWN_KEY_PREFIX)
 
 /** Returns the lowest height with a transaction that the user's own workload may have had no time to report. */
@@ -110,6 +114,7 @@ const unreportedFrom = oncePerHistory(history => {
     .reduce((lowest, { height }) => Math.min(lowest, height), Infinity)
 })
 
+/** Compares reads with the replay, learns unknown bases from them, and counts each outcome in the tally. */
 class ReadJudge {
   hasTestedFreshness = false
   /** For each key, the highest block whose state a right read had to show. */
@@ -136,13 +141,13 @@ class ReadJudge {
     for (const read of reads) {
       const range = this.#rangeOf(read)
       if (isOwn(read) && range.high >= unreportedFrom(this.#history)) this.#tally.cannotTell(read, 'unread')
-      else if (this.#compare(read, range) === 'right') this.#count(read, 'right')
+      else if (this.#compare(read, range) === 'right') this.#countOutcome(read, 'right')
       else undecided.push(read)
     }
     // A read that has revealed an initial value is right only if another read agrees, so it is judged last.
     const firsts = new Set(this.#learned.values().map(({ reads }) => reads[0]))
     for (const read of undecided.sort((a, b) => Number(firsts.has(a)) - Number(firsts.has(b))))
-      this.#count(read, this.#compare(read, this.#rangeOf(read)))
+      this.#countOutcome(read, this.#compare(read, this.#rangeOf(read)))
   }
 
   #writesTo(key: string): KeyWrites {
@@ -153,11 +158,14 @@ class ReadJudge {
     return headRangesOf(this.#history)(node, start, end)
   }
 
-  #count(read: Read, outcome: Outcome): void {
+  /**
+   * Counts a read in the tally by its outcome, unless its value was never written or is stale, which makes it wrong.
+   */
+  #countOutcome(read: Read, outcome: Outcome): void {
     const range = this.#rangeOf(read)
     const isWrong = outcome === 'wrong' || (outcome === 'suspect' && this.#wasNeverWritten(read, range))
     const missed = isWrong ? undefined : this.#findMissedWrite(read, range)
-    if (isWrong) this.#tally.wrong(read, 'value', () => this.#describe(read, range))
+    if (isWrong) this.#tally.wrong(read, 'value', () => this.#describeWrongRead(read, range))
     else if (missed) this.#tally.wrong(read, 'stale', () => staleRead(this.#history, read, missed))
     else if (outcome === 'right') this.#countRight(read, range)
     else if (this.#hasHiddenFees(read)) return
@@ -178,6 +186,7 @@ class ReadJudge {
     return !receiptsShowFees && this.#writesTo(key).movements.some(({ feeLimit }) => feeLimit !== 0n)
   }
 
+  /** Returns all states of the key that the node may have served for this read. */
   #statesOf(read: Read, { low, high, isCertain }: HeadRange): Iterable<KeyState> {
     const { key, height } = read
     const recent = indexRangeOf(this.#history, read)
@@ -212,7 +221,7 @@ class ReadJudge {
     const isConclusive = range.isCertain && fitting.every(([it]) => it === base) && !this.#mayBeUnrecorded(read, range)
     if (!base && !hasDiffered) return 'cannotTell'
     if (!base) return isConclusive ? 'wrong' : 'suspect'
-    if (isConclusive) this.#learn(read, base, [...new Set(fitting.map(([, value]) => value))])
+    if (isConclusive) this.#narrowBase(read, base, [...new Set(fitting.map(([, value]) => value))])
     if (fitting.some(([it]) => this.#agrees(read, it))) return 'right'
     // A transaction of unknown effect ends the replay, but the key may still have its last recorded value.
     const { key, value, height } = read
@@ -220,7 +229,8 @@ class ReadJudge {
     return hasDiffered && !isConclusive ? 'suspect' : 'cannotTell'
   }
 
-  #learn(read: Read, base: BaseValue, values: readonly Value[]): void {
+  /** Notes that only these values of an unknown base fit the read. */
+  #narrowBase(read: Read, base: BaseValue, values: readonly Value[]): void {
     const learned = this.#learned.getOrInsert(base, { values: [], reads: [], isConfirmed: false })
     if (learned.values.length === values.length) return
     learned.values = values
@@ -296,7 +306,7 @@ class ReadJudge {
     return low > range.low && this.#compare(read, { ...range, low }) === 'wrong' ? write : undefined
   }
 
-  #describe(read: Read, range: HeadRange): Answer {
+  #describeWrongRead(read: Read, range: HeadRange): Answer {
     const { key, value, height } = read
     const valuesIn = ({ base, added }: KeyState) => this.#valuesOf(key, base)?.map(it => plus(it, added)) ?? []
     const states = [...this.#statesOf(read, range)]

@@ -1,5 +1,5 @@
 // The finding `results`: a block of the final chain has executed what was signed, fits its header, and has the same
-// results at every node and at every time.
+// results at every node and at every time. A *reading* is one node's answer with the results of a block's transactions.
 
 import { hashKey, shortHash } from '../../../api/values/hash.ts'
 import type { BlockReading } from '../../../api/workload/operations.ts'
@@ -46,6 +46,7 @@ const sendsOf = (history: RunHistory, id: string) => workloadOf(history).log.fin
 
 const fundingOf = oncePerHistory(({ record }) => new Map(record.funding?.map(send => [hashKey(send.id), send])))
 
+/** Returns the violation of the first receipt in a block that was recorded with a contradiction. */
 function findContradiction(history: RunHistory, { height, readings }: ReadBlock): Violation | undefined {
   for (const { node, end, transactions } of readings) {
     const wrong = transactions?.find(({ contradiction }) => contradiction !== undefined)
@@ -56,6 +57,7 @@ function findContradiction(history: RunHistory, { height, readings }: ReadBlock)
   return undefined
 }
 
+/** Returns the violation of the first transaction in a block that was executed otherwise than it was signed. */
 function findUnsigned(history: RunHistory, { height, readings }: ReadBlock): Violation | undefined {
   for (const { node, end, transactions = [] } of readings)
     for (const execution of transactions) {
@@ -83,6 +85,7 @@ function resultText({ id, failure, receipt, changes, events }: RecordedExecution
   return JSON.stringify({ id: hashKey(id), succeeded: failure === undefined, receipt, changes, events })
 }
 
+/** Returns a violation if two readings of a block have different results. */
 function findChange(history: RunHistory, { height, readings, transactions }: ReadBlock): Violation | undefined {
   if (readings.every((reading, index) => index === 0 || !reading.transactions)) return undefined
   const expected = transactions.map(resultText)

@@ -1,5 +1,5 @@
-// Compares what a block has executed with what Trellis has signed. The node's own account of a transaction
-// proves nothing.
+// Compares how a block has executed a transaction with what Trellis has signed, for the finding `results`. The
+// comparison uses Trellis' own record of the send, because a node could misreport what the transaction said.
 
 import type { BlockResults, OperationOf } from '../../../api/workload/operations.ts'
 import { sumByKey } from '../../history/workload/replay.ts'
@@ -29,6 +29,7 @@ function findExcess(what: string, paid: string | undefined, limit: string | unde
   return `${what} is ${paid}, which is ${BigInt(paid) - BigInt(limit)} above the signed limit of ${limit}`
 }
 
+/** Says which balance the execution changed by another amount than was signed; undefined if there is none. */
 function findOtherAmount(send: Send, execution: Execution, showsFees: boolean): string | undefined {
   if (!send.changes || !execution.changes) return undefined
   const signed = sumByKey(send.changes)

@@ -1,4 +1,5 @@
-// Counts the answers of one kind of query, and turns them into the result of a check.
+// Counts the nodes' answers to one kind of query, such as reads or lookups, as right, wrong or undecidable. It then
+// turns the counts into the result of a check.
 
 import { isRateLimit } from '../../../api/observing/observation.ts'
 import { MAX_EVIDENCE } from '../../../api/results/verdict.ts'

@@ -1,5 +1,5 @@
 // The finding `transactions`: the final chain executes each transaction that a node accepted, and none that it must not
-// (ADR 12).
+// (ADR 12). A transaction that was accepted but is in no block has a *fate*, such as lost or still waiting (fates.ts).
 
 import type { Gap } from '../../../api/results/verdict.ts'
 import type { OperationOf } from '../../../api/workload/operations.ts'
@@ -39,8 +39,10 @@ const fateTexts: Readonly<Record<Fate, string>> = {
   recent: 'sent too late to judge',
 }
 const RAISE_FEE = 'let the workload offer a higher fee, for example with `spec.chain.cosmos.gasPrice`'
+/** The fates that do not count as a missing transaction at all. */
 const harmless: readonly Fate[] = ['outbid', 'blocked', 'recent']
 const failing: readonly Fate[] = ['lost', 'overdue']
+/** The excused losses after which the workload has to send a replacement. */
 const replaced: readonly Fate[] = ['full-mempool', 'restart', 'expiry']
 const undecided: readonly Fate[] = ['waiting', 'unclear']
 
@@ -195,6 +197,7 @@ function judgeLosses(history: RunHistory, missing: readonly MissingTransaction[]
   return [...groups.values()].sort((a, b) => b.length - a.length).map(group => judgeGroup(history, group))
 }
 
+/** Returns the answer on missing transactions that have the same fate and were sent to the same node. */
 function judgeGroup(history: RunHistory, group: FilledGroup<MissingTransaction>): Answer {
   const { record, lastRoundAt, deadline } = history
   const { transaction, send, fate, isPooled, replacement } = group[0]

@@ -1,5 +1,6 @@
-// The nodes and accounts that the workload could no longer use. They leave no failed operation, so the verdict
-// names them.
+// Reports the nodes and accounts that the workload could no longer use. They leave no failed operation in the record,
+// so the finding `transactions` has to name them. A *wallet* is the part of Trellis that signs and sends transactions
+// through one node.
 
 import type { Gap } from '../../../api/results/verdict.ts'
 import { plural } from '../../../foundation/text/format.ts'
@@ -14,6 +15,7 @@ export function findUnusedNodes({ record, faults, expected, full }: RunHistory):
     .map(({ node, reason }) => ({ reason: `the workload could not use ${node} (${reason})`, fix: 'see its log' }))
 }
 
+/** Returns a remark if accounts of the workload have stopped sending. */
 export function strandedRemarks({ record }: RunHistory): string[] {
   const { strandedAccounts } = record.workload ?? {}
   if (!strandedAccounts) return []

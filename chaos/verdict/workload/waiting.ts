@@ -1,4 +1,6 @@
-// How long a transaction may wait for a block, and what the chain's promises allow to happen to it meanwhile.
+// Decides how long a transaction may wait for a block, and which losses the chain's promises allow meanwhile. fates.ts
+// uses this to judge missing transactions. A time is *calm* for a node while no fault affects it. *Fillers* are
+// transactions that only fill blocks or the mempool.
 
 import { type LossCause, mayHaveLeader } from '../../../api/testnet/promises.ts'
 import { hashKey } from '../../../api/values/hash.ts'
@@ -132,6 +134,7 @@ export function wasOverdue(history: RunHistory, node: string, wait: TimeSpan): b
   })
 }
 
+/** Returns when any node was under a fault or had not yet recovered, and when nodes were stopped for good. */
 const anyTrouble = oncePerHistory(history => {
   const ends = history.stops.flatMap(({ node, from }) => (history.stopped.has(node) ? { from, to: from + 1 } : []))
   return [...troubledSpans(history, history.expected), ...ends]
@@ -149,6 +152,7 @@ export function wasLongOverdue(history: RunHistory, node: string, wait: TimeSpan
   return calm.some(time => time.to - time.from >= leastMs && hadRoom(history, node, time))
 }
 
+/** Returns the times in which each node's mempool was seen to be full. */
 const fullPools = oncePerHistory(({ record, names }) => {
   const sends = (record.operations ?? []).filter(operation => operation.kind === 'send' && operation.isPoolFull)
   const generated = followDrafts(record).flatMap(({ node, poolFullAt: at }) =>

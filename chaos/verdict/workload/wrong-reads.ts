@@ -34,6 +34,7 @@ const valueText = (value: Value): string => (typeof value === 'string' ? `"${val
 export const readLagText = ({ record: { testnet } }: RunHistory): string =>
   `the state of a block at most ${plural(testnet.readLag ?? 1, 'block')} behind the node's head (\`promises.readLag\`)`
 
+/** Returns the failure of a read whose value fits no state that its node can have had. */
 export function wrongRead(history: RunHistory, read: Read, mismatch: Mismatch): Answer {
   const { node, key, end, height } = read
   const { range, seen, expected, heldAt, openings, writers } = mismatch
@@ -96,6 +97,7 @@ function amountsOf(history: RunHistory, key: string, height: number) {
   return { names, hasPaid }
 }
 
+/** Returns the failure of a read that missed a write which a node had acknowledged before the read began. */
 export function staleRead(history: RunHistory, read: Read, write: OperationOf<'send'>): Answer {
   const { node, key, value, start, end } = read
   const change = write.changes?.findLast(change => change.key === key)
