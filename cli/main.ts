@@ -2,7 +2,6 @@
 // loaded only after the restart on Trellis' own Node.js.
 import { restartOnRuntime } from './runtime.ts'
 
-// An older Node may have started this file, so the rest is loaded afterwards.
 await restartOnRuntime()
 const { processTerminal } = await import('./terminal.ts')
 

@@ -16,13 +16,14 @@ export interface ProgressSink {
   readonly intervalMs?: number | undefined
 }
 
+/** Shows one progress text that each update replaces, and prints lasting lines above it. */
 export class ProgressDisplay {
   readonly #sink: ProgressSink
   readonly #now: () => number
   #shownLines = 0
-  #last = ''
+  #lastText = ''
   #subject = ''
-  #lastAt = Number.NEGATIVE_INFINITY
+  #writtenAt = Number.NEGATIVE_INFINITY
   #changedAt = 0
 
   constructor(sink: ProgressSink, now: () => number = Date.now) {
@@ -37,7 +38,7 @@ export class ProgressDisplay {
    */
   update(text: string, intervalMs = this.#sink.intervalMs ?? PLAIN_INTERVAL_MS, subject = text): void {
     if (this.#sink.live) {
-      if (text === this.#last) return
+      if (text === this.#lastText) return
       this.#erase()
       const columns = this.#sink.columns()
       // A line that wraps could not be erased again.
@@ -48,27 +49,27 @@ export class ProgressDisplay {
       this.#shownLines = lines.length
     } else {
       const leastMs = subject === this.#subject ? Math.max(intervalMs, REPEAT_AFTER_MS) : intervalMs
-      if (this.#now() - this.#lastAt < leastMs) return
-      const isNew = text !== this.#last
+      if (this.#now() - this.#writtenAt < leastMs) return
+      const isNew = text !== this.#lastText
       if (isNew) this.#changedAt = this.#now()
       this.#sink.write(isNew ? `${text}\n` : `${text} (for ${Math.round((this.#now() - this.#changedAt) / 1_000)} s)\n`)
     }
-    this.#last = text
+    this.#lastText = text
     this.#subject = subject
-    this.#lastAt = this.#now()
+    this.#writtenAt = this.#now()
   }
 
   /** Prints a line that later updates do not erase. */
   line(text: string): void {
     this.#erase()
     this.#sink.write(`${text}\n`)
-    if (this.#sink.live) this.#last = ''
+    if (this.#sink.live) this.#lastText = ''
   }
 
   /** Erases the progress text. */
   clear(): void {
     this.#erase()
-    this.#last = ''
+    this.#lastText = ''
     this.#subject = ''
   }
 

@@ -50,6 +50,7 @@ export async function showListing<T>(
 /** Prints a listing. `lines` is undefined if there is no new listing, but only notes. */
 type Print = (lines: readonly OutputLine[] | undefined, notes: readonly string[]) => void
 
+/** Returns a printer that redraws the listing in place, and cuts it to the height of the terminal. */
 function redrawingPrinter(terminal: Terminal): Print {
   const screen = new ProgressDisplay({
     write: text => terminal.write(text),

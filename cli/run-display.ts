@@ -19,7 +19,7 @@ export class RunDisplay {
   readonly #timer: NodeJS.Timeout
   #last: RunProgress | undefined
   #updatedAt = 0
-  #notes = 0
+  #printedNotes = 0
   #step = ''
   #stepBeganAt = 0
 
@@ -41,7 +41,7 @@ export class RunDisplay {
   reset(): void {
     if (this.#last) this.#progress.clear()
     this.#last = undefined
-    this.#notes = 0
+    this.#printedNotes = 0
     this.#step = ''
   }
 
@@ -50,11 +50,15 @@ export class RunDisplay {
     this.#progress.clear()
   }
 
+  /**
+   * Prints new notes, and then the progress. For a log, a *step* is a phase together with its active faults, and a new
+   * step is printed without the usual interval.
+   */
   #show(): void {
     const last = this.#last
     if (last === undefined) return
-    for (const note of last.notes.slice(this.#notes)) this.#progress.line(`note: ${note}`)
-    this.#notes = last.notes.length
+    for (const note of last.notes.slice(this.#printedNotes)) this.#progress.line(`note: ${note}`)
+    this.#printedNotes = last.notes.length
     if (last.phase === 'done') return
     const timeOfRun = this.#hasVirtualTime ? this.#updatedAt : Date.now()
     if (this.#terminal.live) {

@@ -80,7 +80,7 @@ export class SuiteDisplay {
   }
 
   /**
-   * Estimates the remaining time from the pace so far. The estimate is never less than what a running run still needs.
+   * Estimates the remaining time from the pace so far. The estimate is never less than what a current run still needs.
    */
   #timeLeft(): string {
     const now = Date.now()

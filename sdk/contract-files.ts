@@ -1,4 +1,5 @@
-// Reads the files of `spec.load.generator.contracts` into their Testnet, so that every world gets their content.
+// Reads the compiled smart contracts that `spec.load.generator.contracts` names, and puts their ABI and code into the
+// Testnet. A cluster then gets them too, although it cannot read this machine's files.
 import { resolve } from 'node:path'
 import { z } from 'zod'
 import type { RuleViolation } from '../api/parsing/errors.ts'

@@ -1,4 +1,4 @@
-// Reads the one document that a command works on from its file.
+// Reads Testnets and ChaosExperiments from their files, for the commands and the library.
 
 import { existsSync, globSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -183,6 +183,7 @@ export function refuse(document: ParsedDocument<Resource>, violations: readonly 
 export const readDocuments = (file: string): ParsedDocument<Resource>[] =>
   parseResources(readInput(file), file, testnetKindIn(file))
 
+/** Returns the documents of one kind. @throws UsageError, which suggests `otherCommand`, if there is none */
 function allOfKind<T extends Resource>(
   all: readonly ParsedDocument<Resource>[],
   file: string,

@@ -1,5 +1,6 @@
 // Plans an experiment on its testnet. Before the first run begins, it computes what each run will do and what is wrong
-// with it.
+// with it. A *portable* experiment is written for any testnet. If it demands more than a chain promises, it is *unfit*
+// for that chain, and a suite leaves it out.
 
 import { lacksOfHost } from '../api/control/host-faults.ts'
 import { isOfTestnet } from '../api/experiment/vary.ts'
@@ -169,6 +170,7 @@ function chooseFirst(document: ParsedDocument<ChaosExperiment>, testnet: Testnet
   return joinTestnets(all, spec.testnet)
 }
 
+/** Adds the warning's position in the experiment's file. */
 function withPlace(warning: Warning, document: ParsedDocument<ChaosExperiment>): Warning {
   const { path, text } = warning
   return path ? { ...warning, place: formatPlace(document.problem({ path, message: text, fix: '' })) } : warning
@@ -265,6 +267,10 @@ function endOf(place: TestnetUnderTest, { spec: { ttl } }: Testnet, now: number)
   return ttl === undefined ? undefined : now + milliseconds(ttl)
 }
 
+/**
+ * Returns what the planner needs beyond the testnet's facts: the load in bytes per second, whether blocks are relayed
+ * in compact form, and the time until the ttl expires.
+ */
 export function surroundingsOf(
   { spec }: Testnet,
   { load }: TestnetFacts,

@@ -14,6 +14,7 @@ const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 /** One Ctrl-C may arrive twice: from the terminal, and forwarded by the parent process. */
 const SAME_INTERRUPT_MS = 500
 
+/** Handles the process signals until `release` is called. It calls `onFirst` at the first one. */
 export function listenForInterrupts(onFirst: () => void = () => {}): Interrupts {
   const stop = new AbortController()
   const force = new AbortController()

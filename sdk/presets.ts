@@ -1,4 +1,5 @@
-// Finds and reads the presets that a Testnet names. A preset is data: nothing of its package is loaded or run (ADR 24).
+// Finds and reads the presets that a Testnet names. A preset is a YAML file that describes how to run and read a
+// client. If it comes from an npm package, no code of that package is loaded or run (ADR 24).
 
 import { existsSync, statSync } from 'node:fs'
 import { dirname, isAbsolute, join, relative, resolve } from 'node:path'
@@ -95,6 +96,7 @@ function readPreset(from: string, base: string, home: string, depth: number): Re
   throw new InputError([problem({ path: ['spec', 'client', ...next.field], ...below })])
 }
 
+/** Returns the file of a preset that is named by a built-in name, a path or a package, or else the problem. */
 function findPreset(from: string, base: string): string | Exclude<ReturnType<PresetReader>, unknown[]> {
   if (isPresetFile(from)) return join(packageFolder(), 'clients/presets', `${from}.yaml`)
   const path = isAbsolute(from) || /^\.\.?(\/|$)/.test(from) ? resolve(base, from) : findInPackages(from, resolve(base))

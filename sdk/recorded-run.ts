@@ -1,4 +1,5 @@
-// Reads and writes files with the record of a run. Such a file may be longer than the longest string.
+// Reads and writes files with the record of a run. It works in pieces, because such a file may exceed the maximum
+// length of a JavaScript string.
 
 import { closeSync, openSync, readSync, writeFileSync } from 'node:fs'
 import { join, parse } from 'node:path'
@@ -14,7 +15,7 @@ import { UsageError } from './errors.ts'
 const PIECE_BYTES = 4 * 1_024 ** 2
 
 /** Returns the recorded run in a file. @throws UsageError */
-export const readRun = (file: string): RunRecord => parseRun(readOutput(file), file)
+export const readRun = (file: string): RunRecord => parseRun(readPieces(file), file)
 
 /** Writes what `readRun` reads back. @throws the system's error */
 export function writeRun(file: string, record: RunRecord): void {
@@ -57,7 +58,7 @@ export function secondsOf(phases: readonly { readonly at: number }[]): number {
   return first && last ? (last.at - first.at) / 1_000 : 0
 }
 
-function* readOutput(file: string): Generator<string> {
+function* readPieces(file: string): Generator<string> {
   let opened: number | undefined
   try {
     opened = openSync(file, 'r')

@@ -1,4 +1,5 @@
-// Turns what a site refuses, and the obstacles in a plan, into the errors of commands.
+// Refuses a command before it starts anything: if Trellis lacks a needed ability where the nodes run, if the plan of a
+// run has a fatal warning (an *obstacle*), or if the name of a testnet is taken.
 
 import { type Ability, refusalsOf } from '../api/abilities.ts'
 import { InputError } from '../api/parsing/errors.ts'

@@ -1,5 +1,5 @@
-// Runs one experiment, in any world. The driver records the run, its journal goes into the run's folder, and only then
-// is it judged.
+// Runs one experiment on this machine, in a cluster or in the simulator. The driver records the run, its journal goes
+// into the run's folder, and only then is the run judged.
 
 import type { LogLine } from '../api/observing/log-line.ts'
 import { type Verdict, worst } from '../api/results/verdict.ts'

@@ -1,5 +1,6 @@
-// The controlling side of a scripted experiment. It holds the state that the runner follows
-// (chaos/experiment/script.ts), and learns from the runner's reports when a fault is in force or over.
+// The controlling side of a scripted experiment, in which a test that uses the library injects and lifts faults one by
+// one. It holds the state that the runner polls (chaos/experiment/script.ts), and learns from the runner's reports when
+// a fault is in force or over.
 import { EventEmitter, once } from 'node:events'
 import type { FaultSpec } from '../chaos/experiment/schema.ts'
 import type { ScriptState } from '../chaos/experiment/script.ts'
@@ -29,6 +30,7 @@ export class Script {
     if (!this.#state.lifted.includes(name)) this.#state = { ...this.#state, lifted: [...this.#state.lifted, name] }
   }
 
+  /** Tells the runner that no further fault will come. */
   complete(): void {
     this.#state = { ...this.#state, isComplete: true }
   }

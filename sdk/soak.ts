@@ -1,5 +1,5 @@
-// The loop of a soak test: one ordinary run after the other on one testnet, until the time is over or one fails
-// (ADR 33).
+// Runs a soak test (ADR 33). It carries out ordinary runs, called *rounds*, one after the other on the same testnet,
+// until the time is over or a round fails.
 
 import { join, relative } from 'node:path'
 import type { Verdict } from '../api/results/verdict.ts'
@@ -42,9 +42,9 @@ export async function runSoak(
   if (request.script) throw new UsageError('a soak test chooses its own faults, so it takes no script', 'remove `soak`')
   const subject = { experiment: request.experiment, testnet: request.testnet, world: world.world }
   let state = beginSoak(subject, Date.now())
-  for (let closing = 0; goesOn(state, Date.now(), closing); ) {
+  for (let roundsAfterEnd = 0; goesOn(state, Date.now(), roundsAfterEnd); ) {
     const folder = await world.keep(judgeSoak(state, Date.now(), true))
-    if (Date.now() >= state.startedAt + state.plannedMs) closing++
+    if (Date.now() >= state.startedAt + state.plannedMs) roundsAfterEnd++
     const round = planRound(subject, state, Date.now())
     state = { ...state, skipped: { ...state.skipped, ...round.skipped } }
     try {
@@ -72,6 +72,7 @@ interface SoakContext {
   readonly signal: AbortSignal
 }
 
+/** Carries out one round, deletes the folders of older ones, and returns the state with the round's result. */
 async function runRound(context: SoakContext, planned: PlannedRound, state: SoakState): Promise<SoakState> {
   const { world, request, folder, progress, signal } = context
   const { testnet, ownWorkload, keepsLogs, endsTestnet, force } = request

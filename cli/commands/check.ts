@@ -51,6 +51,7 @@ export function addCheck(program: Command, terminal: Terminal, setExit: SetExit)
   })
 }
 
+/** Carries out `trellis check` without a file, for this machine or the cluster. */
 async function checkPlace(options: CheckOptions, terminal: Terminal, setExit: SetExit): Promise<void> {
   const flag = options.allNodes ? '--all-nodes' : options.record && '--record'
   if (flag) throw new UsageError(`${flag} needs the file of a testnet`, 'name one, or leave it out')
@@ -61,6 +62,7 @@ async function checkPlace(options: CheckOptions, terminal: Terminal, setExit: Se
   setExit(isFit(rows) ? exitCode.ok : exitCode.failed)
 }
 
+/** Carries out `trellis check FILE`, which starts the Testnet on this machine and tests it. */
 async function checkFile(file: string, options: CheckOptions, terminal: Terminal, setExit: SetExit): Promise<void> {
   if (options.context || options.namespace || options.kubeconfig)
     throw new UsageError('a testnet is checked only on this machine', 'leave out the file or the cluster')

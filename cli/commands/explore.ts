@@ -76,6 +76,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
     },
   )
 
+  /** Runs the search while it shows the progress. It then prints the report and sets the exit code. */
   async function runShown(verb: string, search: Search, flags: SearchFlags): Promise<void> {
     const { output, reportJson, junit, context, namespace, kubeconfig, ...settings } = flags
     if (flags.simulated && (context ?? namespace ?? kubeconfig))
@@ -110,6 +111,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
   }
 }
 
+/** Adds the options that both commands share. `time` and `folder` are the defaults that the help names. */
 const addSearchOptions = (command: Command, time: string, folder: string): Command =>
   addPlaceOptions(
     command

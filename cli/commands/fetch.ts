@@ -40,6 +40,7 @@ function parseVersion(text: string): string {
   throw new InvalidArgumentError('Write it like v1.2.3.')
 }
 
+/** Returns the program's name and the Go module to build. @throws UsageError if a version is missing or not allowed */
 function moduleOf(name: Fetched, version: string | undefined): Pick<GoPreset, 'program' | 'module'> {
   if (version && isReleased(name)) return { program: name, module: releaseOf(name, version) }
   if (isPresetFile(name))

@@ -103,6 +103,7 @@ async function uninstall(options: PlaceOptions, terminal: Terminal): Promise<voi
   })
 }
 
+/** Checks that Helm is installed, connects to the cluster, calls `use`, and closes the connection. */
 async function withHelm(
   { context = true, kubeconfig, dryRun = false }: PlaceOptions & { readonly dryRun?: boolean },
   terminal: Terminal,

@@ -107,6 +107,7 @@ async function withSelections(
   )
 }
 
+/** Prints the plan of an experiment. A fatal warning sets the exit code for a usage error. */
 async function experimentPlan(
   file: string,
   documents: readonly ParsedDocument<Resource>[],

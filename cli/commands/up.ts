@@ -49,6 +49,10 @@ export function addUp(program: Command, terminal: Terminal, setExit: SetExit): v
     .action((file: string | undefined, options: UpOptions) => up(file, options, terminal, setExit))
 }
 
+/**
+ * Starts the testnet, waits until it is ready, and prints its nodes and endpoints. On this machine and without
+ * `--detach`, it returns only when the testnet has ended.
+ */
 async function up(named: string | undefined, options: UpOptions, terminal: Terminal, setExit: SetExit): Promise<void> {
   const { detach = false, timeout: timeoutMs, forceConflicts } = options
   const from = await openSavedIfNamed(options.from)
@@ -63,8 +67,8 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
   const command = (words: string): string => cluster?.command(words) ?? `\`trellis ${words}\``
   const world = chosenWorld({ cluster })
   if (from) assertAble('save', document.testnet, world)
-  const onlyWatches = !canAt(document.testnet, 'supervisor', world)
-  const words = onlyWatches
+  const isAttached = !canAt(document.testnet, 'supervisor', world)
+  const words = isAttached
     ? { up: 'is attached', down: 'is detached', ends: `${command(`down ${name}`)} detaches, and deletes no node` }
     : { up: 'runs', down: 'is down', ends: `${command(`down ${name}`)} deletes it with its data` }
   const next = `${command(`status ${name}`)} shows its status, ${words.ends}`
@@ -72,7 +76,7 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
   const driver = await driverOf(cluster, terminal)
   const progress = stderrProgress(terminal.live)
   const { stop, force, release } = listenForInterrupts(() => {
-    if (!cluster && !onlyWatches) progress.line('stopping; press Ctrl-C again to kill the nodes immediately')
+    if (!cluster && !isAttached) progress.line('stopping; press Ctrl-C again to kill the nodes immediately')
   })
   const ended = new AbortController()
   let started: StartedTestnet | undefined

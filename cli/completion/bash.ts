@@ -2,11 +2,16 @@
 import { casesOf, STATE_FOLDER } from './cases.ts'
 import type { Argument, CommandTree } from './tree.ts'
 
+/**
+ * Returns the script. It walks over the words typed so far, and keeps the current subcommand in `path`, the number of
+ * arguments in `count`, and the first argument in `first`. `skip` means that the next word is an option's value.
+ */
 export function bashScript(tree: CommandTree): string {
   const { name } = tree
   const prefix = `_${name}`
   const { all, steps, values, positions } = casesOf(tree)
   const words = (list: readonly string[]): string => `COMPREPLY=($(compgen -W '${list.join(' ')}' -- "$cur"))`
+  // Returns the shell code that completes one argument or value.
   const offer = ({ kind, choices }: Argument): string => {
     if (choices.length > 0) return words(choices)
     if (kind === 'file') return `COMPREPLY=($(compgen -f -- "$cur")); compopt -o filenames 2>/dev/null`

@@ -30,6 +30,10 @@ export interface Position {
 
 const key = (path: string): string => path.replaceAll(' ', '/')
 
+/**
+ * Flattens the tree into all commands, the `steps` from a command to its subcommands, the options that need `values`,
+ * and the `positions` of the arguments.
+ */
 export function casesOf(tree: CommandTree) {
   const all = listCommands(tree)
   return {

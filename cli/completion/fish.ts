@@ -2,10 +2,15 @@
 import { casesOf, singleQuoted } from './cases.ts'
 import type { Argument, CommandTree } from './tree.ts'
 
+/**
+ * Returns the script. Its function `_at` walks over the words typed so far, and prints the current subcommand and the
+ * number of arguments. The conditions `_is` and `_in` compare both, or only the subcommand, with a given text.
+ */
 export function fishScript(tree: CommandTree): string {
   const { name } = tree
   const prefix = `__${name}`
   const { all, steps, values, positions } = casesOf(tree)
+  // Returns the options of `complete` for one argument or value.
   const offer = ({ kind, choices }: Argument): string => {
     if (choices.length > 0) return `-xa '${choices.join(' ')}'`
     if (kind === 'file') return '-F'

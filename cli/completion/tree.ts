@@ -64,6 +64,7 @@ function flagOf(option: Option): Flag {
   }
 }
 
+/** Derives the kind of an argument from its name in the command's usage. */
 function kindOf(name: string, command: string): ValueKind {
   if (name === 'file' || name === 'folder' || name === 'run') return 'file'
   if (name === 'node') return 'node'

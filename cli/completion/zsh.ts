@@ -2,10 +2,15 @@
 import { casesOf, STATE_FOLDER, singleQuoted } from './cases.ts'
 import type { Argument, CommandTree } from './tree.ts'
 
+/**
+ * Returns the script. It walks over the words typed so far, and keeps the current subcommand in `where`, the number of
+ * arguments in `count`, and the first argument in `first`. `skip` means that the next word is an option's value.
+ */
 export function zshScript(tree: CommandTree): string {
   const { name } = tree
   const prefix = `_${name}`
   const { all, steps, values, positions } = casesOf(tree)
+  // Returns the shell code that completes one argument or value.
   const offer = ({ kind, choices }: Argument): string => {
     if (choices.length > 0) return `compadd -- ${choices.join(' ')}`
     if (kind === 'file') return '_files'

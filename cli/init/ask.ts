@@ -35,6 +35,7 @@ function questionText({ text, choices = {} }: InitQuestion): string {
   )
 }
 
+/** Returns what the user must correct in the answer, or undefined if the answer is valid. */
 function problemWith({ choices, problemWith }: InitQuestion, answer: string): string | undefined {
   if (!choices) return problemWith?.(answer)
   return Object.hasOwn(choices, answer) ? undefined : `write one of ${Object.keys(choices).join(', ')}`

@@ -73,6 +73,7 @@ interface OpenTerms {
   readonly signal: AbortSignal
 }
 
+/** Opens the nodes that the options select: pods, containers, URLs, or a new copy of a Compose project. */
 async function openSource(folder: string, options: ExistingOptions, terms: OpenTerms): Promise<NodeSource> {
   const { from = [], containers, pods = '', profile: profiles, envFile: envFiles, connectOutside } = options
   const { cluster, env, signal } = terms

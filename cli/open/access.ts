@@ -1,4 +1,5 @@
-// Decides who may use the page's server. Other users of the machine, and any site in the browser, can reach its port.
+// Decides who may use the server behind `trellis open`, which shows a testnet as a page in the browser. Other users of
+// the machine, and any site in the browser, can reach its port.
 
 import { randomBytes } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
@@ -13,6 +14,7 @@ export const isLoopbackHost = ({ host = '' }: IncomingHttpHeaders): boolean =>
 
 export class PageAccess {
   readonly token = randomBytes(24).toString('base64url')
+  /** Maps each testnet to the secret path of its reports. */
   readonly #reports = new Map<string, string>()
 
   /**

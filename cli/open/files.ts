@@ -1,4 +1,5 @@
-// Holds the static files of the page. They contain nothing about a testnet, so they are served without the token.
+// Holds the static files of the browser page of `trellis open`. They contain nothing about a testnet, so they are
+// served without the access token.
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { STYLE } from '../../chaos/report/html/style.ts'

@@ -1,4 +1,6 @@
-// Serves the page on loopback: its files and reports over HTTP, and everything about the testnet over WebSockets.
+// Serves the browser page of `trellis open` on loopback: its files and reports over HTTP, and everything about the
+// testnet over WebSockets. The page may also show *linked* testnets, which are the other chains of a setup with
+// several.
 import type { RequestListener } from 'node:http'
 import { WebSocketServer } from 'ws'
 import { MAX_INPUT_CHARS } from '../../api/parsing/parse.ts'

@@ -1,5 +1,5 @@
-// Handles one WebSocket of the page. It answers the page's requests, and forwards the events of the live feed once the
-// page asks for them.
+// Handles one WebSocket of the browser page of `trellis open`. It answers the page's requests, and forwards the events
+// of the live feed once the page asks for them. A *picture* is the feed's snapshot of a testnet.
 
 import type { WebSocket } from 'ws'
 import { z } from 'zod'
@@ -79,43 +79,44 @@ export class PageSession {
         this.#feed.setFocus({ testnet, node: request.node, blocks: PAGE_BLOCKS })
         return null
       case 'library':
-        return await this.#control().library(testnet)
+        return await this.#requireControl().library(testnet)
       case 'genesis':
         return (await driver.genesis(testnet, signal)) ?? null
       case 'peers': {
-        const peers = await driver.peers(testnet, this.#node(request.node), signal)
+        const peers = await driver.peers(testnet, this.#requireNode(request.node), signal)
         const known = new Set(peers.flatMap(({ id, name }) => [id, name]).filter(Boolean))
         return this.#nodes.filter(({ name, peerId }) => known.has(name) || known.has(peerId)).map(({ name }) => name)
       }
       case 'listen':
         if (transport === 'relay' || !driver.browsers) throw new Error('this page reaches nodes through the relay')
-        return await driver.browsers.listen(testnet, this.#node(request.node).name, transport, signal)
+        return await driver.browsers.listen(testnet, this.#requireNode(request.node).name, transport, signal)
       case 'read':
-        return await driver.read(this.#node(request.node), request.path, signal)
+        return await driver.read(this.#requireNode(request.node), request.path, signal)
       case 'start': {
-        const control = this.#control()
+        const control = this.#requireControl()
         const entry = (await control.library(testnet)).find(({ name }) => name === request.experiment)
         if (!entry) throw new Error(`the library has no experiment ${request.experiment} that fits this testnet`)
         return await control.start(testnet, entry.file)
       }
       case 'start-file':
-        return await startUploaded(this.#control(), testnet, request)
+        return await startUploaded(this.#requireControl(), testnet, request)
       case 'abort':
-        return await this.#control().abort(testnet, request.experiment)
+        return await this.#requireControl().abort(testnet, request.experiment)
     }
   }
 
-  #node(name: string): NodeRow {
+  #requireNode(name: string): NodeRow {
     const node = this.#nodes.find(each => each.name === name)
     if (!node) throw new Error(`there is no node ${name}`)
     return node
   }
 
-  #control(): ExperimentControl {
+  #requireControl(): ExperimentControl {
     if (this.#served.readonly) throw new Error('the page was opened with --readonly')
     return this.#served.driver.control
   }
 
+  /** Sends an event of the feed to the page, and notes which nodes and linked testnets the page may now ask for. */
   #forward(event: FeedEvent): void {
     if (event.kind === 'testnet') {
       this.#nodes = event.picture.nodes

@@ -25,6 +25,7 @@ export function progressBlock(progress: RunProgress, now: number, paint: Paint):
 
 const waitText = ({ message }: RunProgress): string => message && `: waiting for ${message}`
 
+/** Returns the lines about one chain: its sides or heads, and the nodes that do not answer. */
 function stateLines(progress: RunProgress, paint: Paint): string[] {
   const cut = cutOf(progress)
   const { silent } = progress
@@ -49,13 +50,14 @@ export function progressLine(progress: RunProgress, now: number): string {
   return [phaseLine(progress, now), ...(states ?? stateTexts(progress))].join(' | ')
 }
 
+/** Returns the content of `stateLines` as short texts without colours. */
 function stateTexts(progress: RunProgress): string[] {
   const cut = cutOf(progress)
   const { heads, silent } = progress
   const chains = cut
     ? sides(cut, progress).map(({ number, head, members }) => `side ${number}: ${head} (${listed(members)})`)
     : heads.map(head => `${nodes(head.members)} on ${headText(head, heads)}`)
-  const parted = cut ? [partedText(heads)] : []
+  const parted = cut ? [forkStateText(heads)] : []
   return [...chains, ...parted, ...(silent.length > 0 ? [`no answer: ${listed(silent)}`] : [])]
 }
 
@@ -121,11 +123,11 @@ function sideLines(cut: FaultProgress, progress: RunProgress, paint: Paint): str
   const lines = sides(cut, progress).map(
     ({ number, head, members }) => `  side ${number}  ${paint('accent', head)}: ${listed(members)}`,
   )
-  const parted = partedText(progress.heads)
+  const parted = forkStateText(progress.heads)
   return [...lines, `  ${chainsOf(progress.heads).length > 1 ? paint('warn', `${glyphs.warn} ${parted}`) : parted}`]
 }
 
-function partedText(heads: readonly Branch[]): string {
+function forkStateText(heads: readonly Branch[]): string {
   const chains = chainsOf(heads)
   return chains.length < 2 ? 'no fork seen yet' : `different chains${forkText(chains)}`
 }

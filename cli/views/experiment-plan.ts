@@ -79,9 +79,11 @@ const picked: Readonly<Record<NonNullable<PlannedFault['pick']>, string>> = {
   'most-weight': 'the validators with the most weight',
 }
 
+/** Describes the nodes that a fault hits, and names at most `most` of them. */
 const hits = ({ targets, pick }: PlannedFault, most: number): string =>
   pick ? picked[pick] : `${plural(targets.length, 'node')}: ${listed(targets, most)}`
 
+/** Describes when a fault acts and on which nodes, and what to expect of each side of the network. */
 function faultLines(fault: PlannedFault, { finality, testnet }: ExperimentPlan): string[] {
   const { name, kind, change, fromMs, toMs, when, pick, repeat, targets, sides } = fault
   const expectation = (side: PlannedSide): string => expectationOf(side, fault.finality ?? finality)
@@ -108,6 +110,7 @@ function faultLines(fault: PlannedFault, { finality, testnet }: ExperimentPlan):
   ]
 }
 
+/** Says whether a side keeps producing and finalizing blocks, given its share of the validators' weight. */
 function expectationOf(
   { weight, hasQuorum, needsImpaired }: PlannedSide,
   finality: ExperimentPlan['finality'],

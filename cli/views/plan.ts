@@ -9,6 +9,7 @@ import type { PlannedNode, TestnetPreview } from '../../sdk/model/testnet-previe
 import { linksText } from './links.ts'
 import { formatTable } from './table.ts'
 
+/** This text, and the next one for pods, tell the user what Trellis does to nodes that it has not started. */
 const TOUCHES = `Trellis reads the port, the log and the events of these containers, and touches no others.
 Only a fault acts on them: it adds packet rules to their network, or kills, stops or pauses them, and then undoes that.
 Trellis adds containers of its own that do this, and removes them when it detaches.`
@@ -22,6 +23,7 @@ function releasesText({ sideBySide, downgrade, syncsOldBlocks, halt }: ReleaseFa
   return `the previous one halts ${where}, and all nodes then need the next${syncsOldBlocks ? ', which can also sync the old blocks' : ''}`
 }
 
+/** Formats the chain's settings, the table of nodes and the links. `inPods` means that the Testnet selects pods. */
 export function planText(plan: TestnetPreview, options: { wide: boolean; columns: number; inPods?: boolean }): string {
   const { chain, promises } = plan
   const services = plan.nodes.filter(isService).length

@@ -40,6 +40,7 @@ export function histogramPart<N extends keyof Catalogue>(name: N, part: 'count' 
   return `${name}_bucket{le=~"${part.bound}(\\\\.0)?"}`
 }
 
+/** These labels identify a testnet. */
 export const OF_TESTNET = 'namespace, testnet'
 export const byTestnet = (operation: 'min' | 'max' | 'sum' | 'count', expression: string): string =>
   `${operation} by (${OF_TESTNET}) (${expression})`

@@ -1,4 +1,5 @@
-// The dashboard of the chain: heads, reorgs, imports, sync and the pool of each node.
+// Defines the Grafana dashboard of the chain: heads, reorgs, imports, sync and the pool of each node. In a panel, `of`
+// maps each legend to its PromQL query.
 import { exactly } from './meaning.ts'
 import { headAges } from './overview.ts'
 import { type DashboardSource, heat, lines, states } from './panel.ts'

@@ -1,4 +1,5 @@
-// The dashboard of experiments: their faults, the effects, and how the testnet healed.
+// Defines the Grafana dashboard of experiments: their faults, the effects, and how the testnet healed. In a panel, `of`
+// maps each legend to its PromQL query. `seen` selects the metrics that Trellis serves about the whole testnet.
 import { waitStages } from '../../api/results/traffic.ts'
 import { atLeast, exactly } from './meaning.ts'
 import { activeFaults, partitionMap } from './overview.ts'
@@ -17,6 +18,7 @@ import {
   sum,
 } from './series.ts'
 
+/** Every testnet has this series. While it exists, `orNone` shows 0 instead of an empty panel. */
 const alive = seen.gauge('trellis_testnet_nodes', { state: 'desired' })
 // Each of these says when a panel has data, and which text it shows otherwise (`Shows` in panel.ts).
 const healed = { faults: 'No experiment has healed yet' }
@@ -32,6 +34,7 @@ const phases = [
   ['Injecting', 'orange'],
   ['Healing', 'purple'],
 ] as const
+/** This query gives the index in `phases` of each experiment's current phase. */
 const phaseNumber = phases
   .map(([phase], at) => `${at} * ${seen.gauge('trellis_experiment_active', { phase })}`)
   .join(' or ')

@@ -1,4 +1,5 @@
-// The dashboard for the clients of other projects: what Trellis observes of them, and the metrics that they serve.
+// Defines the Grafana dashboard for the clients of other projects: what Trellis observes of them, and the metrics that
+// they serve. In a panel, `of` maps each legend to its PromQL query.
 import { type clientMetrics, clientRows } from '../../clients/families/dashboards.ts'
 import { byNode } from './by-node.ts'
 import { exactly } from './meaning.ts'
@@ -8,9 +9,11 @@ import { clientSeries, max, node, perPoint, perSecond, ratesOrNone, selectClient
 
 const alive = node.gauge('trellis_node_info')
 const rates = ratesOrNone(alive)
+// A panel shows one of these texts when it has no data.
 const ofMetrics = { client: 'The client serves no metrics, or Prometheus does not scrape them' }
 const ofProcess = { client: 'The client does not serve this metric' }
 
+/** Makes a graph, with a line for each node, of a value that Trellis observes of any client. */
 const observed = byNode('healthy')
 
 export const otherClients: DashboardSource = {

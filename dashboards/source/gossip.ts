@@ -1,4 +1,5 @@
-// The dashboard of gossip: how blocks, transactions and votes spread between the built-in nodes.
+// Defines the Grafana dashboard of gossip: how blocks, transactions and votes spread between the built-in nodes. In a
+// panel, `of` maps each legend to its PromQL query.
 import { type DashboardSource, heat, lines } from './panel.ts'
 import { avg, histogramQuantile, max, min, node, perPoint, perSecond, ratesOrNone, sum } from './series.ts'
 

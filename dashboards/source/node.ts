@@ -1,4 +1,5 @@
-// The dashboard of nodes as processes: their connections, their resources, and the faults on their links.
+// Defines the Grafana dashboard of nodes as processes: their connections, their resources, and the faults on their
+// links. In a panel, `of` maps each legend to its PromQL query.
 import { exactly } from './meaning.ts'
 import { type DashboardSource, heat, lines, states, table } from './panel.ts'
 import { max, node, nodeProcess, perPoint, perSecond, ratesOrNone, sum } from './series.ts'

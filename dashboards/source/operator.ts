@@ -1,4 +1,5 @@
-// The dashboard of the operator: leader election, reconciliations, and requests to the API server.
+// Defines the Grafana dashboard of the Kubernetes operator: leader election, reconciliations, and requests to the API
+// server. In a panel, `of` maps each legend to its PromQL query.
 import { exactly } from './meaning.ts'
 import { type DashboardSource, lines, onlyIf, states } from './panel.ts'
 import { histogramQuantile, max, operator, operatorProcess, perSecond, ratesOrNone, sum } from './series.ts'

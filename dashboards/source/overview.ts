@@ -1,5 +1,6 @@
-// The panels that several dashboards share. They work for every client, because they use only what Trellis observes
-// from outside.
+// Defines the panels that several Grafana dashboards share. They work for every client, because they use only what
+// Trellis observes from outside. `seen` selects the metrics about the whole testnet, and `of` maps each legend of a
+// panel to its PromQL query.
 import { STALLED_INTERVALS } from '../alerts/testnet.ts'
 import { atLeast, exactly } from './meaning.ts'
 import { type Color, type Meaning, number, states } from './panel.ts'
@@ -60,6 +61,7 @@ const branchColors = [
   '#7d2f6b',
   '#e8e8e8',
 ] satisfies Color[]
+/** The metric gives a branch as a number of four hex digits, so this many values share the first digit. */
 const BRANCHES_PER_DIGIT = 0x1000
 
 export const activeFaults = number({
@@ -115,6 +117,7 @@ export const currentState = {
   ],
 }
 
+/** These timelines show whether the nodes agree, and which branch each node follows. */
 export const partitionMap = [
   states({
     title: 'Agreement',

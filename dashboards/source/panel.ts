@@ -1,4 +1,4 @@
-// The parts of a dashboard, independent of Grafana's JSON.
+// Defines the parts from which the Grafana dashboards are written. render.ts converts them to Grafana's JSON.
 
 /** Says when a panel has data: on every healthy testnet, or only in one case. Outside that case it shows the text. */
 export type Shows =

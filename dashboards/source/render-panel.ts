@@ -38,6 +38,7 @@ import type { Meaning, PanelSource, PanelUnit } from './panel.ts'
 /** Every panel uses the data source that is selected at the top. */
 export const datasource = { type: 'prometheus', uid: '$datasource' } as const
 
+/** Returns the id by which Grafana refers to a panel's query: A for the first, B for the second, and so on. */
 const letter = (at: number): string => String.fromCharCode('A'.charCodeAt(0) + at)
 
 /** Returns the panel at its position in the grid. */
@@ -70,7 +71,13 @@ const legendBelow = () =>
   new VizLegendOptionsBuilder().displayMode(LegendDisplayMode.List).placement(LegendPlacement.Bottom).showLegend(true)
 const hasOneSeries = ({ targets }: PanelSource): boolean => targets.length === 1 && !targets[0]?.legend.includes('{{')
 
-const builders = { lines: ofLines, number: ofNumber, states: ofStates, heat: ofHeat, table: ofTable }
+const builders = {
+  lines: renderLines,
+  number: renderNumber,
+  states: renderStates,
+  heat: renderHeat,
+  table: renderTable,
+}
 
 function queries(source: PanelSource, shape: (query: DataqueryBuilder) => DataqueryBuilder): Builder<Dataquery>[] {
   return source.targets.map(({ expression, legend }, at) =>
@@ -84,7 +91,7 @@ function softMaxOf(unit: PanelUnit): number {
   return unit.startsWith('B') ? 10 : 1
 }
 
-function ofLines(source: PanelSource): timeseries.PanelBuilder {
+function renderLines(source: PanelSource): timeseries.PanelBuilder {
   const builder = new timeseries.PanelBuilder()
     .targets(queries(source, query => query.range()))
     // Grafana would scale a graph of zeros to 100, which is 1.67 minutes or 10,000 %.
@@ -100,7 +107,7 @@ function ofLines(source: PanelSource): timeseries.PanelBuilder {
   return builder
 }
 
-function ofNumber(source: PanelSource): stat.PanelBuilder {
+function renderNumber(source: PanelSource): stat.PanelBuilder {
   const { meanings, targets } = source
   const builder = new stat.PanelBuilder()
     .targets(queries(source, query => query.instant()))
@@ -120,7 +127,7 @@ function ofNumber(source: PanelSource): stat.PanelBuilder {
  * Renders a timeline. It maps values to colours, because with colours from thresholds Grafana would show their bounds
  * instead of the texts (Grafana's issues 41075 and 71804).
  */
-function ofStates(source: PanelSource): statetimeline.PanelBuilder {
+function renderStates(source: PanelSource): statetimeline.PanelBuilder {
   return new statetimeline.PanelBuilder()
     .targets(queries(source, query => query.range()))
     .mappings(mappings(source.meanings ?? []))
@@ -130,10 +137,10 @@ function ofStates(source: PanelSource): statetimeline.PanelBuilder {
     .rowHeight(0.85)
     .fillOpacity(75)
     .legend(legendBelow())
-    .dataLinks(source.targets.some(({ legend }) => legend === '{{node}}') ? [toNode()] : [])
+    .dataLinks(source.targets.some(({ legend }) => legend === '{{node}}') ? [linkToNodeDashboard()] : [])
 }
 
-function ofHeat(source: PanelSource): heatmap.PanelBuilder {
+function renderHeat(source: PanelSource): heatmap.PanelBuilder {
   return new heatmap.PanelBuilder()
     .targets(queries(source, query => query.range().format(PromQueryFormat.Heatmap)))
     .calculate(false)
@@ -144,14 +151,14 @@ function ofHeat(source: PanelSource): heatmap.PanelBuilder {
     .showLegend()
 }
 
-function ofTable(source: PanelSource): tablePanel.PanelBuilder {
+function renderTable(source: PanelSource): tablePanel.PanelBuilder {
   return new tablePanel.PanelBuilder()
     .targets(queries(source, query => query.instant().format(PromQueryFormat.Table)))
     .filterable(true)
     .withTransformation({ id: 'organize', options: { excludeByName: { Time: true, Value: true } } })
 }
 
-function toNode(): DashboardLinkBuilder {
+function linkToNodeDashboard(): DashboardLinkBuilder {
   return new DashboardLinkBuilder('This node').type(DashboardLinkType.Link).url(
     // biome-ignore lint/suspicious/noTemplateCurlyInString: Grafana fills it in
     '/d/trellis-node?${datasource:queryparam}&${namespace:queryparam}&${testnet:queryparam}&var-node=${__field.labels.node}&${__url_time_range}',

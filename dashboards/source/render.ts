@@ -56,6 +56,7 @@ export function renderDashboard(source: DashboardSource): Dashboard {
   return withVisibleControls(builder.build())
 }
 
+/** Gives each dropdown of a dashboard the metric whose labels fill it, and says whether it allows several values. */
 const sources: Record<Variable, { metric: string; label: string; several: boolean }> = {
   namespace: { metric: 'trellis_testnet_nodes', label: 'Namespace', several: false },
   testnet: { metric: 'trellis_testnet_nodes{namespace=~"$namespace"}', label: 'Testnet', several: false },

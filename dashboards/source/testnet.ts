@@ -1,4 +1,6 @@
-// The dashboard of one testnet as a whole: whether its nodes agree, and whether its chain grows.
+// Defines the Grafana dashboard of one testnet as a whole: whether its nodes agree, and whether its chain grows. In a
+// panel, `of` maps each legend to its PromQL query. `seen` selects the metrics that Trellis serves about the whole
+// testnet.
 import { exactly } from './meaning.ts'
 import { currentState, finalizedHeight, headHeight, heightSpread, partitionMap } from './overview.ts'
 import { type DashboardSource, lines, states } from './panel.ts'

@@ -1,4 +1,5 @@
-// Checks that the nodes and net agents of a cluster run the same build of Trellis as the operator.
+// Checks that the nodes and net agents of a cluster run the same build of Trellis as the operator. Each problem gives a
+// row of `trellis check`: `missing` for a failure, or `without` for a limitation.
 import pLimit from 'p-limit'
 import { SAME_BUILD } from '../../api/cluster/conditions.ts'
 import { agentsOfOtherBuilds, buildIn } from '../../operator/other-builds.ts'

@@ -24,6 +24,7 @@ const SEE_LOGS = 'see the logs of the nodes'
 
 const isDescribedByUser = ({ exec }: GroupClient): boolean => exec.command !== undefined || hasOwnQuery(exec)
 
+/** Returns the advice for a node that does not start or answer as it should. */
 function nodeFix(client: GroupClient): string {
   const { changes } = client
   if (isDescribedByUser(client)) return 'correct `client.exec` (docs/guides/own-client.md)'
@@ -34,6 +35,7 @@ function nodeFix(client: GroupClient): string {
   )}`
 }
 
+/** Returns the advice for a client that answers before it has loaded its chain. */
 function loadingFix({ exec }: GroupClient): string {
   const during = 'while the client loads its chain'
   if (exec.api) return `let \`api.notReady\` be true ${during}`

@@ -1,4 +1,5 @@
-// Checks whether a cluster can run testnets, and what the caller may do there.
+// Checks for `trellis check` whether a cluster can run testnets, and what the caller may do there. Each check gives a
+// row of the output: `ok`, `missing` for a failure, or `without` for a limitation.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'yaml'
@@ -70,6 +71,7 @@ interface Definition {
   }
 }
 
+/** Checks that a custom resource definition is installed, and has the same fields as this version's chart. */
 async function definitionRow(cluster: Cluster, plural: string, signal: AbortSignal): Promise<CheckRow[]> {
   const { api } = cluster
   const name = `CRD ${plural}.trellis.dev`
@@ -110,6 +112,7 @@ function schemaOf(plural: string): unknown {
   return (parse(text) as Definition).spec?.versions?.[0]?.schema?.openAPIV3Schema
 }
 
+/** Checks that the operator is installed and answers, and that the net agents run its build. */
 async function operatorRow(cluster: Cluster, env: NodeJS.ProcessEnv, signal: AbortSignal): Promise<CheckRow[]> {
   const [service] = await operatorServices(cluster, env, signal)
   if (!service) return [missing('operator', 'is not installed', installHint(cluster))]

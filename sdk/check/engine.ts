@@ -1,5 +1,6 @@
-// Checks whether a container engine answers, and can get the tools of Trellis. Only testnets of images, Compose files
-// and containers need one.
+// Checks for `trellis check` whether Docker or Podman answers, and whether the programs that Trellis copies into
+// containers are available. A problem is only a limitation (`without`), because only testnets of images, Compose files
+// and containers need an engine.
 import { connectEngine } from '../../local/containers/engine.ts'
 import { toolkitSource } from '../../local/containers/toolkit.ts'
 import type { LocalError } from '../../local/errors.ts'

@@ -42,6 +42,7 @@ export class NodeQuestions {
   readonly #facts: TestnetFacts
   readonly #clients: ClientFixes
   readonly #progress: StepListener
+  /** Holds the nodes whose problem has been printed. */
   readonly #shown = new Set<string>()
 
   constructor({ name, nodes }: TestnetRecord, facts: TestnetFacts, clients: ClientFixes, progress: StepListener) {
@@ -101,7 +102,7 @@ export async function watchFirstBlocks(
   const probe =
     wallet && new WalletTrial(wallet, reason => progress.line(`${sender.name} refuses a transaction: ${reason}`))
   const began = Date.now()
-  let isLonelinessShown = false
+  let isNoPeersHintShown = false
   for (; !signal.aborted; await pause(POLL_MS, signal)) {
     const unable = requiredNodes(record()).find(cannotRun)
     if (unable) return nodeMistake(`${unable.name}: ${unable.reason}`, clients)
@@ -113,10 +114,12 @@ export async function watchFirstBlocks(
     const transaction = probe?.state
     const mistake = earlyMistake({ statuses, transaction, elapsedMs, withinMs }, facts, clients)
     if (mistake || elapsedMs >= withinMs) return mistake
-    const lonely = statuses.find(({ peers }) => targets.length > 1 && peers?.inbound === 0 && peers.outbound === 0)
-    if (lonely && elapsedMs >= NO_PEERS_HINT_MS && !isLonelinessShown) {
-      progress.line(`${lonely.name} has no peer yet; ${fittingFixes(facts, clients).agreement}`)
-      isLonelinessShown = true
+    const withoutPeers = statuses.find(
+      ({ peers }) => targets.length > 1 && peers?.inbound === 0 && peers.outbound === 0,
+    )
+    if (withoutPeers && elapsedMs >= NO_PEERS_HINT_MS && !isNoPeersHintShown) {
+      progress.line(`${withoutPeers.name} has no peer yet; ${fittingFixes(facts, clients).agreement}`)
+      isNoPeersHintShown = true
     }
     const hasBlocks = statuses.length === targets.length && statuses.every(({ recent }) => recent.length >= 2)
     const isSent = probe?.isDone ?? true

@@ -8,6 +8,7 @@ import { type CheckRow, ok, without } from './row.ts'
 /** This hidden command prints the result of `tryKernel`. */
 export const TRY_KERNEL_COMMAND = 'try-kernel'
 
+/** Says for each feature of the kernel which faults need it. */
 const uses: Readonly<Record<string, string>> = {
   'timed-sets': 'faults',
   numgen: 'packet loss',
@@ -19,6 +20,7 @@ const uses: Readonly<Record<string, string>> = {
   'netem-jitter': 'jitter',
 }
 
+/** Returns the rows of `trellis check`. `obstacle` is the reason why network namespaces do not work here, if any. */
 export async function kernelRows(obstacle: Obstacle | undefined): Promise<CheckRow[]> {
   if (obstacle)
     return [

@@ -1,4 +1,5 @@
-// Checks whether this machine can run testnets.
+// Checks for `trellis check` whether this machine can run testnets. Each check gives a row of the output: `ok`,
+// `missing` for a failure, or `without` for a limitation.
 import { accessSync, constants, existsSync, statfsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { dirname } from 'node:path'
@@ -16,6 +17,7 @@ const MIN_NODES = 5
 const MIN_CORES = 2
 /** The logs of a small testnet need at most this much disk space. */
 const MIN_DISK_BYTES = GIB
+/** The check looks for free addresses and ports for this many nodes. */
 const ADDRESSES = 250
 
 export interface MachineFacts {

@@ -1,4 +1,5 @@
-// Checks which presets can run on this machine.
+// Checks for `trellis check` which presets can run on this machine. A preset describes the client of another project,
+// and needs that client's program. A `without` row says what is lacking.
 
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
@@ -18,7 +19,10 @@ import { type CheckRow, ok, without } from './row.ts'
 
 const VERSION_WITHIN_MS = 30_000
 
-/** Returns a row for each preset, with the path of its program or what it lacks. */
+/**
+ * Returns a row for each preset, with the path of its program or what it lacks. `obstacle` is the reason why network
+ * namespaces do not work here, if any.
+ */
 export function presetRows(env: NodeJS.ProcessEnv, obstacle: Obstacle | undefined): CheckRow[] {
   const found = (name: string, path: string): CheckRow =>
     obstacle && needsNamespaces(name)

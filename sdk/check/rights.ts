@@ -1,4 +1,5 @@
-// Lists the permissions that the commands need in a cluster.
+// Lists the permissions that the commands need in a cluster, and turns the API server's answers about them into rows of
+// `trellis check`.
 import { required } from '../../foundation/required.ts'
 import { RESULTS_ACCESS_OBJECT } from '../../operator/results/protocol.ts'
 import { type CheckRow, missing, ok, without } from './row.ts'
@@ -17,6 +18,7 @@ export interface Right {
 }
 
 const GROUP = 'trellis.dev'
+/** Returns a `Right` for each of the space-separated verbs. `path` is `resource` or `resource/subresource`. */
 const right = (verbs: string, group: string, path: string, needed: string, instead?: string): Right[] =>
   verbs.split(' ').map(verb => {
     const [resource = '', subresource] = path.split('/')

@@ -1,5 +1,6 @@
 // Builds the rows of `trellis check FILE`. They restate the verdict of the trial run in terms of the testnet's file,
-// and each names the field that the user has to change.
+// and each names the field that the user has to change. A row is `ok`, `missing` for a failure, or `without` for
+// something that cannot be measured. A *gap* is a rule that the run did not test.
 
 import { can } from '../../api/abilities.ts'
 import { isCrash, stopSignalOf } from '../../api/observing/node-exit.ts'
@@ -235,6 +236,7 @@ export function bridgeRows({ result, reason, cause, findings }: Verdict): CheckR
   return findings.filter(({ id }) => id.startsWith('bridge-')).map(({ id, value }) => ok(id, value))
 }
 
+/** Returns the row that explains why the nodes never reached a steady state before the faults. */
 function unsteadyRow({ record, rounds, events }: RunHistory, clients: ClientFixes): CheckRow {
   const [problem] = rounds.slice(-1).flatMap(problemTexts)
   if (problem) return nodeMistake(problem, clients)
@@ -278,6 +280,7 @@ function intervalRow({ testnet }: RunRecord, { phases }: Verdict): CheckRow[] {
   ]
 }
 
+/** Reports whether the timestamps of blocks are close to the time at which the blocks appear. */
 function timesRow(history: RunHistory): CheckRow {
   const lagMs = blockTimeLagMs(history.record)
   if (lagMs !== undefined)
@@ -304,6 +307,7 @@ function finalityRow({ rounds, record: { testnet } }: RunHistory): CheckRow[] | 
   ]
 }
 
+/** Reports whether the nodes ended cleanly after their stop signal. Returns no row if none was stopped. */
 function stopRow({ exits = [] }: RunRecord, clients: ClientFixes): CheckRow[] {
   const stops = exits.filter(stopSignalOf)
   const failed = stops.find(isCrash)

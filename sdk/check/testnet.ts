@@ -1,5 +1,5 @@
-// Starts a testnet for a short trial. The trial shows whether Trellis reads the clients correctly, and whether the
-// chain keeps its promises.
+// Starts a testnet for the short trial run of `trellis check FILE`. The trial shows whether Trellis reads the clients
+// correctly, and whether the chain keeps its promises, which are the guarantees that its file declares.
 
 import type { Result } from '../../api/results/verdict.ts'
 import { testnetFor } from '../../chaos/faults/testnet-for.ts'
@@ -142,6 +142,10 @@ const firstProblemOf = ({ problems }: PreflightFailed): string => required(probl
 
 const stoppedAt = (row: CheckRow): TestnetCheck => ({ rows: [row], result: 'failed', isComplete: false })
 
+/**
+ * Watches the first blocks of the started testnet, and then runs the trial experiment. It stops at the first mistake in
+ * the file that the nodes' answers prove.
+ */
 async function checkStarted(
   driver: RunDriver,
   started: StartedTestnet,

@@ -1,4 +1,5 @@
-// Checks whether this machine can inject the faults that need the native tracer (native/README.md).
+// Checks whether this machine can inject the faults that need the tracer, a native program that intercepts a client's
+// system calls (native/README.md).
 import { spawnSync } from 'node:child_process'
 import { findNativeTracer } from '../../foundation/programs/native-program.ts'
 import { type CheckRow, ok, without } from './row.ts'

@@ -34,6 +34,7 @@ export function trialExperiment(testnet: Testnet): ChaosExperiment {
   return mayStop ? stoppingExperiment(testnet) : experimentWith(testnet, [])
 }
 
+/** Tells whether the chain promises to survive the restart and the kill of `stoppingExperiment`. */
 const mustSurviveStops = (testnet: Testnet): boolean =>
   !whyUnfit(experimentOn(stoppingExperiment(testnet), testnet), testnet)
 
@@ -105,6 +106,7 @@ export function smallestForm(testnet: Testnet): Testnet {
   return forms.find(mustSurviveStops) ?? testnet
 }
 
+/** Returns the testnet with about `size` validators, and one node in every other group that runs from the start. */
 function withValidators(testnet: Testnet, size: number): Testnet {
   const kept = testnet.spec.groups.filter(isThereFromTheStart)
   let spare = size - kept.filter(isProducer).length

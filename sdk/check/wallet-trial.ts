@@ -1,5 +1,5 @@
-// Tests the wallet that a file describes in `client.exec`. It sends one transaction, finds it in a block, looks it up
-// and reads back what it wrote.
+// Tests, for `trellis check FILE`, the commands or requests in `client.exec` with which Trellis sends and reads
+// transactions (the *wallet*). It sends one transaction, finds it in a block, looks it up and reads back what it wrote.
 
 import type { BlockRef } from '../../api/observing/observation.ts'
 import { hashKey, shortHash } from '../../api/values/hash.ts'
@@ -16,12 +16,13 @@ export class WalletTrial {
    * bounds its size.
    */
   readonly #seen = new Set<string>()
+  /** The current step began at this time, in epoch milliseconds. It is 0 before the first attempt to send. */
   #since = 0
   #sent: SentTransaction | undefined
   #block: BlockRef | undefined
   #refusal: FirstTransaction['refusal']
   #wrongAnswer: FirstTransaction['wrongAnswer']
-  #blocks = 0
+  #blocksSinceSent = 0
   isDone = false
 
   constructor(wallet: Wallet, onRefusal: (reason: string | undefined) => void) {
@@ -34,7 +35,7 @@ export class WalletTrial {
     if (this.isDone || this.#since === 0) return undefined
     const refusal = this.#refusal
     const wrongAnswer = this.#wrongAnswer
-    const blocks = this.#block ? 0 : this.#blocks
+    const blocks = this.#block ? 0 : this.#blocksSinceSent
     return { id: this.#sent?.id, refusal, wrongAnswer, blocks, forMs: Date.now() - this.#since }
   }
 
@@ -55,7 +56,7 @@ export class WalletTrial {
 
   #nextStep(fresh: readonly BlockRef[]): Promise<void> {
     if (!this.#sent) return this.#send(fresh)
-    return this.#block ? this.#ask(this.#sent, this.#block) : this.#find(this.#sent, fresh)
+    return this.#block ? this.#readBack(this.#sent, this.#block) : this.#findInBlocks(this.#sent, fresh)
   }
 
   async #send(earlier: readonly BlockRef[]): Promise<void> {
@@ -72,7 +73,7 @@ export class WalletTrial {
     }
   }
 
-  async #find(sent: SentTransaction, fresh: readonly BlockRef[]): Promise<void> {
+  async #findInBlocks(sent: SentTransaction, fresh: readonly BlockRef[]): Promise<void> {
     let unread = 0
     for (const block of fresh) {
       // The wallet rejects this call until some block has listed a transaction, which never happens if the file has a
@@ -80,16 +81,17 @@ export class WalletTrial {
       const results = await this.#wallet.results(block).catch(() => void unread++)
       if (!results) continue
       this.#seen.add(block.hash)
-      this.#blocks++
+      this.#blocksSinceSent++
       if (results.transactions.some(({ id }) => hashKey(id) === hashKey(idOf(sent)))) {
         this.#block = block
         this.#since = Date.now()
       }
     }
-    this.#blocks = Math.max(this.#blocks, unread)
+    this.#blocksSinceSent = Math.max(this.#blocksSinceSent, unread)
   }
 
-  async #ask(sent: SentTransaction, block: BlockRef): Promise<void> {
+  /** Looks the transaction up and reads the keys that it wrote. The trial is done if all answers are right. */
+  async #readBack(sent: SentTransaction, block: BlockRef): Promise<void> {
     const { queries } = await this.#wallet.terms()
     const reads = (sent.changes ?? []).map(({ key }): WalletQuery => ({ kind: 'read', key }))
     const all: WalletQuery[] = [{ kind: 'lookup', id: idOf(sent) }, ...reads]

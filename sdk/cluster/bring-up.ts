@@ -21,7 +21,7 @@ import { applyStored, assertInstalled, findClusterTestnet } from './testnet-obje
 const CLUSTER_READY_MS = 300_000
 const POLL_EVERY_MS = 500
 /** After this long without a status, the progress line asks whether an operator is running. */
-const QUIET_MS = 10_000
+const NO_STATUS_HINT_MS = 10_000
 
 /**
  * The wait ends when a client has not worked for this long. A rollout that repairs it would have replaced its pod by
@@ -30,6 +30,7 @@ const QUIET_MS = 10_000
 const NOT_WORKING_MS = 30_000
 /** Kubernetes restarts a container at once after its first crash, and waits 10 s after its second. */
 const SECOND_CRASH_MS = 5_000
+/** The wait ends when the operator has been unable to attach to the selected pods for this long. */
 const ATTACH_MS = 10_000
 
 export type ApplyResult = 'created' | 'changed' | 'unchanged'
@@ -111,7 +112,7 @@ export async function waitReady(
     if (found) last = found
     const seen = (last.status?.observedGeneration ?? 0) >= generation
     if (seen && isDone(last)) return last
-    const line = seen ? waitingFor(last.status ?? {}) : quietLine(cluster, performance.now() - started)
+    const line = seen ? waitingFor(last.status ?? {}) : noStatusLine(cluster, performance.now() - started)
     onProgress(line)
     if (signal.aborted)
       throw new InterruptedError(`${name} is not ready yet: ${line}`, `it keeps running without this command; ${down}`)
@@ -127,6 +128,7 @@ export async function waitReady(
   }
 }
 
+/** Reads the Testnet. Returns `gone` if it does not exist, and undefined after a temporary error or an abort. */
 async function poll(cluster: Cluster, name: string, signal: AbortSignal): Promise<StoredTestnet | 'gone' | undefined> {
   if (signal.aborted) return undefined
   try {
@@ -151,8 +153,8 @@ function waitingFor(status: TestnetStatus): string {
   return open ? `${nodes}; ${open.name}: ${open.reason}` : nodes
 }
 
-const quietLine = ({ context }: Cluster, ms: number): string =>
-  ms < QUIET_MS
+const noStatusLine = ({ context }: Cluster, ms: number): string =>
+  ms < NO_STATUS_HINT_MS
     ? 'waiting for the operator'
     : `no status from the operator for ${Math.round(ms / 1_000)} s; does it run in the cluster of context ${context}, and watch this namespace?`
 

@@ -93,6 +93,7 @@ export function connect(choice: ClusterChoice, program: string, env: NodeJS.Proc
   return inNamespace(namespace, flagsOf(choice, program))
 }
 
+/** Returns the options that a suggested command needs to select the same cluster. */
 function flagsOf({ context, namespace, kubeconfig }: ClusterChoice, program: string): string[] {
   const flags = [
     ...(context === undefined ? [] : ['--context', context]),
@@ -102,6 +103,7 @@ function flagsOf({ context, namespace, kubeconfig }: ClusterChoice, program: str
   return flags.length === 0 && program === PROGRAM ? ['--context'] : flags
 }
 
+/** Loads the kubeconfig, or the service account of this pod if there is none. @throws UsageError */
 function load({ kubeconfig }: ClusterChoice, env: NodeJS.ProcessEnv): { config: KubeConfig; inPod: boolean } {
   const config = new KubeConfig()
   const named = kubeconfig !== undefined ? [kubeconfig] : (env.KUBECONFIG?.split(delimiter).filter(Boolean) ?? [])

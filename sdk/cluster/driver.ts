@@ -111,7 +111,7 @@ export function clusterDriver(
       await podLogs(cluster, await chooseClusterTestnet(cluster, request.testnet, stop), request, onLines, stop),
     down: async ({ name, keepData, timeoutMs = DOWN_TIMEOUT_MS }, onProgress, stop) => {
       const testnet = await chooseClusterTestnet(cluster, name, stop)
-      if (keepData) assertAbleThere('keepData', testnet)
+      if (keepData) assertAbleInCluster('keepData', testnet)
       const others = await appliedWith(cluster, testnet, stop)
       await Promise.all([testnet, ...others].map(each => takeDownTestnet(cluster, each, timeoutMs, onProgress, stop)))
       return {
@@ -127,7 +127,7 @@ export function clusterDriver(
     restart: async ({ testnet: named, node, wipe, force }, _onProgress, stop) => {
       const testnet = await chooseClusterTestnet(cluster, named, stop)
       const { name } = testnet.metadata
-      assertAbleThere(wipe ? 'manualWipe' : 'manualRestart', testnet)
+      assertAbleInCluster(wipe ? 'manualWipe' : 'manualRestart', testnet)
       const found = await podOfNode(cluster, testnet, node, stop)
       const experiment = force ? undefined : await runningExperimentOn(cluster, testnet, stop)
       if (experiment !== undefined)
@@ -145,7 +145,8 @@ export function clusterDriver(
   }
 }
 
-function assertAbleThere(need: Ability, { metadata: { name }, spec }: StoredTestnet): void {
+/** Throws a UsageError if Trellis cannot do this to the testnet's nodes in a cluster. */
+function assertAbleInCluster(need: Ability, { metadata: { name }, spec }: StoredTestnet): void {
   assertAble(need, { metadata: { name }, spec: spec as Testnet['spec'] }, 'cluster')
 }
 

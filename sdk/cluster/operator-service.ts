@@ -38,6 +38,7 @@ export async function operatorServices(
   return ordered(services, cluster.namespace)
 }
 
+/** Puts the Services of the testnet's namespace first, and then those of the chart's default namespace. */
 function ordered(services: readonly Service[], namespace: string): OperatorService[] {
   const rank = (service: OperatorService): number => {
     if (service.namespace === namespace) return 0

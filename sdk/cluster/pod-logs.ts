@@ -75,7 +75,7 @@ export async function podLogs(
   const logs = await pLimit(MAX_AT_ONCE).map(pods, async each => {
     let log = await fetchLog(cluster, each, (request.tail ?? 0) + SPARE_LINES, signal)
     if (!hasAllChosen(parse(each.node, log.stamped), request, now))
-      log = await fetchBoth(cluster, each, linesPerPod(pods), signal)
+      log = await fetchWithPrevious(cluster, each, linesPerPod(pods), signal)
     return { ...each, ...log, lines: selectLines(parse(each.node, log.stamped), request, now) }
   })
   onLines(mergeLogs(logs.map(({ lines }) => ({ size: lines.length, read: () => lines }))))
@@ -156,6 +156,10 @@ export async function podLogsOfRun(
   return joinLogs(names, await Promise.all(logs))
 }
 
+/**
+ * Reads the logs of one testnet up to the end of the run, without the lines of earlier runs on it. A notice marks each
+ * place where lines are missing.
+ */
 async function testnetLogsOfRun(
   cluster: Cluster,
   finished: StoredExperiment,
@@ -179,7 +183,7 @@ async function testnetLogsOfRun(
   const latest = new Map([...former, ...pods].map(each => [each.node, each]))
   const logs = await pLimit(MAX_AT_ONCE).map([...latest], async ([node, each]) => {
     // If one log is too long or too slow, the others must still be read.
-    const { stamped, problem } = await fetchBoth(cluster, each, limit, signal).catch(
+    const { stamped, problem } = await fetchWithPrevious(cluster, each, limit, signal).catch(
       (error: Error): ServedLog => ({ stamped: [], problem: error.message }),
     )
     const saved = former
@@ -275,7 +279,12 @@ async function fetchLog(
  * Fetches the logs of the previous container and the current one, without repeated lines. While a restart is delayed,
  * the kubelet serves the same log for both.
  */
-async function fetchBoth(cluster: Cluster, pod: TestnetPod, lines: number, signal: AbortSignal): Promise<ServedLog> {
+async function fetchWithPrevious(
+  cluster: Cluster,
+  pod: TestnetPod,
+  lines: number,
+  signal: AbortSignal,
+): Promise<ServedLog> {
   const present = await fetchLog(cluster, pod, lines, signal)
   if (restartsOf(pod) === 0) return present
   const { stamped } = await fetchLog(cluster, pod, lines, signal, 'true')

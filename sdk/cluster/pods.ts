@@ -58,6 +58,7 @@ export async function listTestnetPods(
     .map(({ node, pod }) => ({ node, pod }))
 }
 
+/** Returns the sort key of a node such as `validator-2`: the position of its group, and its index in the group. */
 function placeOf(node: string, groups: readonly string[]): { group: number; index: number } {
   const [, group = node, index = '0'] = /^(.*)-(\d+)$/.exec(node) ?? []
   const at = groups.indexOf(group)

@@ -7,7 +7,8 @@ import { objectPath, resources } from '../../operator/runtime/resource.ts'
 import type { Cluster } from './connect.ts'
 
 /**
- * This channel carries the bytes of the connection, and the next one carries errors. Each begins with the port number.
+ * The tunnel is a WebSocket with two channels. This one carries the bytes of the connection, and the next one carries
+ * errors. The first frame of each begins with the port number.
  */
 const DATA_CHANNEL = 0
 const PORT_BYTES = 2
@@ -21,13 +22,13 @@ export async function forwardPort(cluster: Cluster, pod: string, port: number, s
   const path = `${objectPath(resources.pods, { namespace: cluster.namespace, name: pod }, 'portforward')}?ports=${port}`
   const server = createServer(socket => {
     socket.on('error', () => {})
-    carry(cluster, path, socket).catch(() => socket.destroy())
+    pipeThroughTunnel(cluster, path, socket).catch(() => socket.destroy())
   })
   await once(server.listen({ host: FORWARD_HOST, port: 0, signal }), 'listening')
   return (server.address() as AddressInfo).port
 }
 
-async function carry({ config }: Cluster, path: string, socket: Socket): Promise<void> {
+async function pipeThroughTunnel({ config }: Cluster, path: string, socket: Socket): Promise<void> {
   const begun = new Set<number>()
   const tunnel = await new WebSocketHandler(config).connect(path, null, (channel, frame) => {
     const bytes = frame.subarray(begun.has(channel) ? 0 : PORT_BYTES)

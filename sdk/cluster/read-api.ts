@@ -41,23 +41,23 @@ export class ReadApiClient {
   }
 
   /** Returns the testnet with its latest status. @throws OperatorSilent */
-  async testnet(of: ObjectName, signal: AbortSignal): Promise<TestnetView> {
-    return (await this.#ask(pathOf(of), signal)) as TestnetView
+  async testnet(testnet: ObjectName, signal: AbortSignal): Promise<TestnetView> {
+    return (await this.#ask(pathOf(testnet), signal)) as TestnetView
   }
 
   /** Returns the nodes of the testnet. @throws OperatorSilent */
-  async nodes(of: ObjectName, signal: AbortSignal): Promise<NodeView[]> {
-    return (await this.#ask(`${pathOf(of)}/nodes`, signal)) as NodeView[]
+  async nodes(testnet: ObjectName, signal: AbortSignal): Promise<NodeView[]> {
+    return (await this.#ask(`${pathOf(testnet)}/nodes`, signal)) as NodeView[]
   }
 
   /** Returns the branches that the nodes follow. @throws OperatorSilent */
-  async heads(of: ObjectName, signal: AbortSignal): Promise<Branch[]> {
-    return (await this.#ask(`${pathOf(of)}/heads`, signal)) as Branch[]
+  async heads(testnet: ObjectName, signal: AbortSignal): Promise<Branch[]> {
+    return (await this.#ask(`${pathOf(testnet)}/heads`, signal)) as Branch[]
   }
 
   /** Returns the peers of one node. @throws OperatorSilent */
-  async peers(of: ObjectName, node: string, signal: AbortSignal): Promise<PeerStatus[]> {
-    return (await this.#ask(`${pathOf(of)}/nodes/${encodeURIComponent(node)}/peers`, signal)) as PeerStatus[]
+  async peers(testnet: ObjectName, node: string, signal: AbortSignal): Promise<PeerStatus[]> {
+    return (await this.#ask(`${pathOf(testnet)}/nodes/${encodeURIComponent(node)}/peers`, signal)) as PeerStatus[]
   }
 
   /**
@@ -65,23 +65,23 @@ export class ReadApiClient {
    * `onBytes` whenever data arrives, heartbeats included. @throws OperatorSilent
    */
   async follow(
-    of: ObjectName,
+    testnet: ObjectName,
     nodes: readonly string[],
     signal: AbortSignal,
     { onEvent, onBytes }: { onEvent: (event: string, data: string) => void; onBytes: () => void },
   ): Promise<void> {
-    await this.#first(signal, service => {
+    await this.#askEachOperator(signal, service => {
       const query = nodes.length > 0 ? `?node=${nodes.map(encodeURIComponent).join(',')}` : ''
-      return this.#stream(service, `${pathOf(of)}/events${query}`, signal, onEvent, onBytes)
+      return this.#stream(service, `${pathOf(testnet)}/events${query}`, signal, onEvent, onBytes)
     })
   }
 
   async #ask(path: string, signal: AbortSignal): Promise<unknown> {
-    return await this.#first(signal, service => this.#askOne(service, path, signal))
+    return await this.#askEachOperator(signal, service => this.#askOne(service, path, signal))
   }
 
   /** Returns the answer of the first operator that gives one. A cluster may have several, for different namespaces. */
-  async #first(signal: AbortSignal, ask: (service: OperatorService) => Promise<Answer>): Promise<unknown> {
+  async #askEachOperator(signal: AbortSignal, ask: (service: OperatorService) => Promise<Answer>): Promise<unknown> {
     this.#services ??= operatorServices(this.#cluster, this.#env, signal)
     let why = ''
     for (const service of await this.#services) {
@@ -107,6 +107,7 @@ export class ReadApiClient {
     }
   }
 
+  /** Reads the server-sent events of one operator, and gives up if the stream is silent for too long. */
   async #stream(
     service: OperatorService,
     path: string,

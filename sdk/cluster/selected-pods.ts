@@ -1,4 +1,5 @@
-// Resolves `groups[].pods` as the operator would, without writing anything.
+// Finds the existing pods that a Testnet selects with `groups[].pods`. It applies the same rules as the operator, but
+// writes nothing.
 
 import { selectsPods } from '../../api/cluster/pod-members.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'

@@ -133,7 +133,7 @@ export async function deleteStored({ api }: Cluster, kind: ApiResource, { metada
   })
 }
 
-/** @throws UsageError when the cluster does not know Testnets */
+/** Checks that the cluster has the definition of Testnets. @throws UsageError if it does not */
 export async function assertInstalled(cluster: Cluster, signal: AbortSignal): Promise<void> {
   try {
     const { resources } = await cluster.api.send({ method: 'GET', path: `/apis/${API_VERSION}`, signal })

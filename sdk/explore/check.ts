@@ -140,6 +140,7 @@ export function planCandidate(candidate: Candidate, settings: CommonSettings): P
   return { candidate, testnet: facts, faults, chains, documents: { testnet, experiment }, storage, warnings }
 }
 
+/** Plans the experiment on one testnet of the candidate. A string is the reason why it cannot run there. */
 function planChain(
   { testnet, experiment, others }: ExperimentPart,
   { facts: localFacts, storage }: ExpandedChain,

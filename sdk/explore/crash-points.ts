@@ -33,6 +33,7 @@ export const crashedGroupsOf = ({ nodes }: TestnetFacts) =>
     ({ group }) => group,
   )
 
+/** Returns the plan that learns the crash points and then tries them. It keeps its progress in `state`. */
 export function crashPointPlan(state: SearchState, { testnet, mayLosePower, runWith, finds }: CrashTerms): SearchPlan {
   const groups = crashedGroupsOf(testnet)
   const nodeOf = (group: string): string => required(groups.get(group)?.[0], 'the first node of group', group).name
@@ -40,6 +41,7 @@ export function crashPointPlan(state: SearchState, { testnet, mayLosePower, runW
   const unknown = (): string[] => groupsWithoutPoints([...groups.keys()], state.crashPoints)
   const isLearning = (number: number): boolean => number < MAX_LEARNING_RUNS && unknown().length > 0
 
+  /** Returns the stages of the run with this number, or none if no point is waiting. */
   function stagesOf(number: number): WrittenFault[][] {
     if (isLearning(number)) return learningStages(unknown().map(nodeOf), testnet)
     const suspect = waiting(number).find(({ isSuspect }) => isSuspect)

@@ -1,5 +1,6 @@
 // Turns a theme, which is a recipe for the stages of a run, into one experiment. It draws each stage at random, checks
-// it, and keeps as many stages as the time allows.
+// it, and keeps as many stages as the time allows. A *stage* is a set of faults that begins once the network has
+// recovered from the previous one. A theme's *closing* stages come last, and test what the others have left behind.
 
 import { MAX_FAULTS } from '../../api/cluster/status.ts'
 import type { ThemeName } from '../../api/results/search.ts'
@@ -50,7 +51,7 @@ type DrawnRun = CheckedCandidate & { readonly theme?: ThemeName }
  * undefined if no run can be drawn.
  */
 export const drawRun = (theme: Theme, terms: RunDrawTerms): DrawnRun | undefined =>
-  theme.isStory ? drawInTurn(theme, terms) : drawApart(theme, terms)
+  theme.isStory ? drawSequentially(theme, terms) : drawIndependently(theme, terms)
 
 /** Draws the faults of a stage until `accept` returns a value for them, and returns that value. */
 function drawStage<Accepted>(
@@ -93,7 +94,7 @@ function usualStageMs(stage: readonly CompiledFault[], testnet: TestnetFacts): n
 const writtenFaults = ({ candidate }: CheckedCandidate): WrittenFault[] => candidate.experiment.spec.faults
 
 /** Draws each stage as if it were the only one. */
-function drawApart({ name, stages, closing }: Theme, terms: RunDrawTerms): DrawnRun | undefined {
+function drawIndependently({ name, stages, closing }: Theme, terms: RunDrawTerms): DrawnRun | undefined {
   const all = [...stages, ...closing].map((draw, position) => ({ draw, position }))
   const fits = (stagesToFit: readonly CheckedCandidate[]): boolean =>
     hasRoom(
@@ -137,7 +138,7 @@ function checkTogether(stages: readonly WrittenFault[][], { check }: RunDrawTerm
 }
 
 /** Draws the stages in order, each for the validators and releases that the earlier stages leave behind. */
-function drawInTurn({ name, stages, closing }: Theme, terms: RunDrawTerms): DrawnRun | undefined {
+function drawSequentially({ name, stages, closing }: Theme, terms: RunDrawTerms): DrawnRun | undefined {
   const kept: WrittenFault[][] = []
   let run: CheckedCandidate | undefined
   let isWhole = true

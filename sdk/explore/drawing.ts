@@ -1,5 +1,7 @@
 // Decides what each run of a search tries: its theme, the variant of the testnet, and the kinds of fault. A theme is a
-// recipe for the stages of a run (chaos/explore/). Every choice derives from the search's seed.
+// recipe for the stages of a run (chaos/explore/). Every choice derives from the search's seed. A *find* is a failure
+// that the search reports. *Life events* are epoch boundaries, forks, and changes of the validators, releases or date.
+// The *corpus* holds earlier runs with the functions of the client that they reached.
 
 import type { SearchKind } from '../../api/results/search.ts'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
@@ -90,25 +92,27 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   const { testnet, written, folder } = searched
   const { faults: wanted, timers = [], runs = Number.POSITIVE_INFINITY, finds = DEFAULT_FINDS } = settings
   const limits = readLimits(settings.limits, searched, settings)
-  const settingsOf = testnetsFor(searched, settings)
+  const drawVariant = testnetsFor(searched, settings)
   // The user's limits, and the scripts of a real client, may hold only for the testnet as it is written.
   const mayReduce = settings.simulated === true && settings.limits === undefined
   const timersMs = [
     ...timers.map(milliseconds),
     ...timersOf(testnet).filter(ms => settings.simulated || ms <= LONGEST_FAULT_SHARE * limitMs),
   ]
+  // Returns what the drawing of faults must know about a variant, or undefined if the variant is invalid.
   const spaceOf = (variant: WrittenTestnet): SearchSpace | undefined => {
     const expanded = expandWritten(variant)
     if (typeof expanded !== 'string') return { testnet: expanded.facts, timersMs, ...expanded.storage }
   }
   const writtenFacts = (): TestnetFacts => required(spaceOf(written), 'the expanded testnet').testnet
-  const smallest = spaceOf(settingsOf(new Chance(''), { isAsWritten: true, hasOneValidator: true }).variant)
+  const smallest = spaceOf(drawVariant(new Chance(''), { isAsWritten: true, hasOneValidator: true }).variant)
   const mayHaveOneValidator = smallest?.testnet.nodes.filter(({ weight }) => weight > 0).length === 1
   const candidateOf = (variant: WrittenTestnet, faults: WrittenFault[]): Candidate => {
     const spec = { testnet: testnet.metadata.name, faults, ...limits.spec }
     const { apiVersion } = written
     return { testnet: variant, experiment: { apiVersion, kind: 'ChaosExperiment', metadata: { name: 'drawn' }, spec } }
   }
+  // Accepts only a candidate that a healthy network must pass, and gives it its time limits. A string is a refusal.
   const check: CandidateCheck = candidate => {
     const planned = planCandidate(candidate, settings)
     if (typeof planned === 'string') return planned
@@ -127,7 +131,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     return space && { space, check: (faults: WrittenFault[]) => check(candidateOf(variant, faults)) }
   }
   const samples = Array.from({ length: settings.crashPoints ? 0 : LIFE_SAMPLES }, (_, sample) =>
-    settingsOf(new Chance(`${sample}`), { isAsWritten: sample === 0 }),
+    drawVariant(new Chance(`${sample}`), { isAsWritten: sample === 0 }),
   )
   const life = findDrawableLife(samples.flatMap(({ variant }) => termsOn(variant) ?? []))
 
@@ -151,7 +155,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     }
     let why: string | undefined
     for (const attempt of attempts()) {
-      const { variant } = settingsOf(new Chance(`${attempt}`))
+      const { variant } = drawVariant(new Chance(`${attempt}`))
       const space = spaceOf(variant)
       if (!space) continue
       const checked = check(candidateOf(variant, drawOne(space, kind, new Chance(`${kind}/${attempt}`))))
@@ -209,6 +213,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
     }
     const placeOf = (run: number): PlaceInSearch =>
       interleaved('functions', state.firstFunctionRun ?? Number.POSITIVE_INFINITY, usualPlaceOf)(run)
+    // Returns the theme of the run with this number.
     const themeAt = (run: number): DueTheme => {
       const [source] = mostPromisingFirst(state.corpus?.filter(hasFunctions) ?? [])
       // Runs that have begun keep their places, even if they begin again. So only the newest run may become the first
@@ -254,6 +259,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       const { crashPoints = [], reportsRounds } = state
       const startMs = Math.max(0, ...crashPoints.map(({ startMs = 0 }) => startMs))
       const due = { theme: theme.name, run }
+      // Draws the run's variant of the testnet. Attempts after the first drop most of the theme's preferences.
       const testnetAt = (attempt: number): DrawnTestnet => {
         if (source) return { variant: source.testnet, values: source.values, levels: {}, isReduced: false }
         const terms = {
@@ -264,7 +270,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
           hasSnapshotNode: theme.hasSnapshotNode && attempt === 0,
         }
         const drawOther = (other: number) =>
-          settingsOf(new Chance(`${seed}/${key}/settings/${attempt}/${other}`), terms)
+          drawVariant(new Chance(`${seed}/${key}/settings/${attempt}/${other}`), terms)
         return attempt === 0 ? withMostNewPairs(drawOther, state.metPairs, due) : drawOther(0)
       }
       if (source) source.uses++
@@ -335,11 +341,13 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
   }
 }
 
+/** Leaves out the kinds that have themes of their own: transactions, holds at functions, and life events. */
 const ordinaryAmong = (kinds: readonly SearchKind[]): SearchKind[] =>
   kinds.filter(kind => kind !== TRANSACTIONS && kind !== HOLD && !lifeKinds.includes(kind))
 
 const attempts = () => Array(MAX_DRAW_ATTEMPTS).keys()
 
+/** Returns the timeouts of the testnet's clients, in milliseconds. Some faults are drawn to last about that long. */
 function timersOf(testnet: Testnet): number[] {
   const { spec } = testnet
   if (!runsClients(spec)) return BUILT_IN_TIMERS_MS

@@ -169,8 +169,8 @@ export class SearchFolder {
   }
 
   /**
-   * Deletes the node data that no folder refers to, and waits until all folders have their logs. @throws the system's
-   * error
+   * Deletes the node data that no folder refers to, and waits until all folders have their logs.
+   * @throws the system's error
    */
   async close(): Promise<void> {
     this.#dataFiles.forEach(dropSpareFailureData)
@@ -182,6 +182,7 @@ export class SearchFolder {
     command: this.#commandIn(join(this.#path, name)),
   })
 
+  /** Returns the shell command that repeats the failure in this folder. */
   #commandIn(folder: string): string {
     const testnet = join(folder, runFiles.testnet)
     const experiment = join(folder, runFiles.experiment)
@@ -220,6 +221,7 @@ export class SearchFolder {
   }
 }
 
+/** Reads the state file. Returns undefined if it is missing, damaged, or from another version. */
 function readStored(file: string): StoredSearch | undefined {
   try {
     const stored = JSON.parse(readFileSync(file, 'utf8')) as StoredSearch

@@ -1,5 +1,5 @@
-// Finds out which events in the life of a chain a search can draw: the boundaries of its calendar, and changes of its
-// validators, releases and date.
+// Finds out which *life events* a search can put into its random experiments. These are the boundaries of the chain's
+// calendar, such as epochs and forks, and changes of its validators, releases and date.
 
 import type { SearchKind } from '../../api/results/search.ts'
 import { kindsOf } from '../../chaos/explore/candidate.ts'
@@ -18,7 +18,10 @@ export interface DrawableLife {
   readonly refusals: ReadonlyMap<SearchKind, string>
 }
 
-/** Returns what at least one of the testnets allows. The reasons for refusals come from the first testnet. */
+/**
+ * Tries to draw each kind of event on these variants of the testnet. A kind is refused only if no variant allows it,
+ * and the reason then comes from the first variant.
+ */
 export function findDrawableLife(testnets: readonly Pick<RunDrawTerms, 'space' | 'check'>[]): DrawableLife {
   const refusals = new Map<SearchKind, string>()
   const [first] = testnets

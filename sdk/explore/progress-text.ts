@@ -1,4 +1,5 @@
-// Formats the progress line of a search.
+// Formats the progress line of a search. A *find* is a failure that the search first shrinks, and then repeats to see
+// how often it fails.
 
 import { faultsTried, survivedText } from '../../api/results/search.ts'
 import { REPETITIONS } from '../../chaos/explore/shrink.ts'
@@ -15,12 +16,12 @@ export function progressText(
 ): string {
   const { runs, furtherRuns, tried, finds, toConfirm } = state
   const open = finds.filter(({ isRepeatable }) => isRepeatable !== false)
-  const large = open.find(({ isShrunk }) => !isShrunk)
-  const unrated = open.find(({ of }) => of < REPETITIONS)
+  const unshrunk = open.find(({ isShrunk }) => !isShrunk)
+  const unrepeated = open.find(({ of }) => of < REPETITIONS)
   const doing =
     (toConfirm.length > 0 && 'confirming a failure') ||
-    (large && `shrinking ${large.name}: ${plural(large.candidate.experiment.spec.faults.length, 'fault')}`) ||
-    (unrated && `repeating ${unrated.name}: ${unrated.fails} of ${unrated.of} failed`)
+    (unshrunk && `shrinking ${unshrunk.name}: ${plural(unshrunk.candidate.experiment.spec.faults.length, 'fault')}`) ||
+    (unrepeated && `repeating ${unrepeated.name}: ${unrepeated.fails} of ${unrepeated.of} failed`)
   const done = runs.passed + runs.failed + runs.inconclusive + furtherRuns
   const points = crashPointsOf(state)
   const work =

@@ -1,4 +1,5 @@
-// Runs a search within its time limit, in one of the three worlds, and keeps its folder up to date.
+// Runs a search within its time limit, in one of the three worlds, and keeps its folder up to date. A *drawn* run is a
+// new random experiment. The other runs confirm or shrink a *find*, which is a failure that the search reports.
 
 import { mkdirSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
@@ -90,6 +91,9 @@ export async function runSearch(
   }
 }
 
+/**
+ * Connects the search algorithm to the trials, the scheduler and the folder, and runs it. The caller holds the lock.
+ */
 async function searchInFolder(
   request: SearchRequest,
   progress: StepListener,
@@ -136,6 +140,7 @@ async function searchInFolder(
   let lastFailureMs = 0
   let unsteady = 0
   let cutShort: string | undefined
+  // Notes a finished run, and ends the search if too many in a row have not reached a steady state.
   const noteRun = ({ record, verdict, tookMs }: TrialRun): void => {
     if (verdict.result === 'failed') lastFailureMs = tookMs
     const gap = verdict.cause?.kind === 'untested' ? verdict.cause.finding : undefined
@@ -181,7 +186,7 @@ async function searchInFolder(
     return trial
   }
   let onTick = (): void => {}
-  const tick = (): void => {
+  const checkTimeAndShowProgress = (): void => {
     if (leftMs() <= -OVERTIME_MS) ended.abort()
     progress.update(progressText(state, request.goals, leftMs(), [...drawn.values()]))
     onTick()
@@ -189,7 +194,7 @@ async function searchInFolder(
   const watch = (listener: () => void): void => {
     onTick = listener
   }
-  const timer = setInterval(tick, PROGRESS_MS)
+  const timer = setInterval(checkTimeAndShowProgress, PROGRESS_MS)
   const which = state.next > 0 ? `continuing the search in ${settings.out}` : `a new search in ${settings.out}`
   progress.line(
     `${which}: ${plural(jobs(), 'run')} at a time${fixedJobs ? '' : ' at first'}, for ${span(limitMs)} at most; seed ${state.seed}`,
@@ -230,7 +235,7 @@ async function searchInFolder(
             ),
           )
         },
-        onDuplicate: (find, of) => progress.line(`${find.name} is the same failure as ${of.name}`),
+        onDuplicate: (find, earlier) => progress.line(`${find.name} is the same failure as ${earlier.name}`),
       },
     )
   } catch (error) {

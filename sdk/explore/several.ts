@@ -1,6 +1,6 @@
-// Draws the runs of a search on a file with several Testnets. Every run has all of them. The runs take turns in what
-// their faults hit: first the links and relayers of each testnet, and then the nodes of each, as in a search of that
-// testnet alone.
+// Draws the runs of a search on a file with several Testnets. Every run starts all of them. The target of the faults
+// rotates from run to run: first the links and relayers of each testnet that depends on another, and then the nodes of
+// each testnet, as in a search of that testnet alone.
 
 import { joinTestnets, neededTestnets, testnetsIn } from '../../api/testnet/several-testnets.ts'
 import { drawBetween } from '../../chaos/explore/between.ts'

@@ -1,5 +1,5 @@
-// Draws the testnets of a search. They come from the variations of the file and of its preset, and simulated runs may
-// get a smaller copy.
+// Draws a random variant of the testnet for each run of a search. The *variations* in the file and in its preset list
+// the settings that may differ. Simulated runs may get a smaller copy. A *keeper* is a node that has all old blocks.
 
 import { testnetKind } from '../../api/check/testnet.ts'
 import { blockKeepers } from '../../api/client/state-sync.ts'
@@ -117,6 +117,7 @@ function isValid(testnet: WrittenTestnet, accepts: (spec: Testnet['spec']) => bo
   return 'value' in checked && accepts(checked.value.spec)
 }
 
+/** Merges the file's variations with those of its preset. @throws UsageError if one of the file's is invalid */
 function variationsOf({ testnet: { spec }, written }: SearchedTestnet, ownVariations: Variations): Variations {
   const ofPreset = presetVariations(spec)
   const variations = withPresetVariations(ownVariations, ofPreset, written.spec)

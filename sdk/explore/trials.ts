@@ -71,6 +71,7 @@ export function simulatedTrials(): Trials {
   }
 }
 
+/** Returns an inconclusive result for a run that has ended with an error. */
 function lostRun(candidate: Candidate, { message }: Error, fidelity: Verdict['fidelity']): UntimedRun {
   const reason = abridged(message, MAX_REASON_CHARS)
   return {
@@ -85,6 +86,7 @@ export const cancelledRun = (candidate: Candidate): TrialRun => ({
   tookMs: 0,
 })
 
+/** Gives each testnet a ttl unless it has one, so that the cluster deletes it even if the search dies. */
 const withBackstop = (testnet: WrittenTestnet): WrittenTestnet =>
   joinTestnets(testnetsIn(testnet).map(each => ({ ...each, spec: { ttl: BACKSTOP_TTL, ...each.spec } })))
 

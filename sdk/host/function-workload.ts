@@ -1,4 +1,5 @@
-// Adapts a workload function in the user's process, so that the runner can treat it like any workload program.
+// Lets the runner treat a function of the user's test like a workload program, which sends transactions and reports
+// them as lines. The function runs in the user's process, and the library polls `exchange` to pass on its lines.
 
 import type { CommandEnd, CommandRequest, WorkloadProgram } from '../../chaos/target/target.ts'
 import { required } from '../../foundation/required.ts'

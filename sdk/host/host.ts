@@ -1,5 +1,6 @@
 // Carries out the calls of the library with a driver. This code runs in the host process, which the library starts
-// beside the user's tests.
+// beside the user's tests. sdk/library/protocol.ts describes the calls. A *script* is test code that injects faults one
+// by one, and a *trial* is one run of a search.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -151,7 +152,7 @@ export class LibraryHost implements Handlers {
 
   async run({ experiment: input, workload }: Request<'run'>, signal: AbortSignal): Promise<JudgedRun> {
     const request = readSingleRun(input, this.#writtenName)
-    return this.#judged(await this.#run(request, signal, workload), signal, request.experiment)
+    return this.#toJudgedRun(await this.#run(request, signal, workload), signal, request.experiment)
   }
 
   async exchange({ workload, ...news }: Request<'exchange'>): Promise<ReturnType<HostCalls['exchange']>> {
@@ -192,7 +193,7 @@ export class LibraryHost implements Handlers {
   async finish({ script }: Request<'finish'>, signal: AbortSignal): Promise<JudgedRun> {
     const finished = await this.#scripts.get(script)?.finish(signal)
     this.#scripts.delete(script)
-    if (finished) return this.#judged(finished.result, signal, finished.experiment)
+    if (finished) return this.#toJudgedRun(finished.result, signal, finished.experiment)
     throw new UsageError('the script injected no fault', 'await `chaos.inject(...)` in it', 'invalid-input')
   }
 
@@ -209,7 +210,7 @@ export class LibraryHost implements Handlers {
         : parseRun(recordTexts(input as RunRecord, JSON.stringify), 'the object')
     const verdict = worseOf(judge(record, own), earlier, silent)
     const ended = folder === undefined ? undefined : this.#ended.get(folder)
-    return this.#judged((await ended?.revise(verdict)) ?? { record, verdict, folder }, signal)
+    return this.#toJudgedRun((await ended?.revise(verdict)) ?? { record, verdict, folder }, signal)
   }
 
   async reports({ record, verdict, folder }: Request<'reports'>): Promise<ReturnType<HostCalls['reports']>> {
@@ -261,6 +262,10 @@ export class LibraryHost implements Handlers {
     return this.#testnet.metadata.name
   }
 
+  /**
+   * Plans and carries out one run. `workload` is the number of the user's workload function, if there is one.
+   * @throws UsageError if the run has no record, unless it has failed and is no script
+   */
   async #run(
     { experiment: { parsed, written }, file, ...more }: SingleRun,
     signal: AbortSignal,
@@ -295,6 +300,7 @@ export class LibraryHost implements Handlers {
     }
   }
 
+  /** Returns the nodes, endpoints and accounts that the user's handle on the testnet shows. */
   async #layout(): Promise<TestnetLayout> {
     const { value } = await this.#driver.access(this.#name, { forward: true })
     const { testnet: name, chainId, parameters, accounts } = value
@@ -307,7 +313,7 @@ export class LibraryHost implements Handlers {
     return { name, chainId, parameters, accounts, nodes }
   }
 
-  #judged(
+  #toJudgedRun(
     { record, verdict, folder, logs, ...scene }: KeptEvidence,
     signal: AbortSignal,
     experiment?: ExperimentFile,
@@ -328,6 +334,7 @@ export class LibraryHost implements Handlers {
     return { ...judged, yaml: stringify({ apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata, spec }) }
   }
 
+  /** Lets the testnet keep running if the user has asked for `keep: 'on-failure'`. */
   #noteFailure(): void {
     if (this.#settings.keep === 'on-failure') void this.keep()
   }

@@ -1,4 +1,6 @@
-// The process behind the library (ADR 2). It answers calls until its parent is gone, and then stops its testnet.
+// The entry point of the host process, which the library starts to do its work (ADR 2). It answers the library's calls
+// until the user's process is gone, and then stops its testnet. The same program also serves as that testnet's
+// supervisor.
 import { join } from 'node:path'
 import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
 

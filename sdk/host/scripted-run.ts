@@ -1,5 +1,6 @@
 // Runs a scripted experiment, whose faults the user's code injects one by one. It checks each fault like one in a file
-// and passes it to the runner. At the end it writes the faults down as an experiment that repeats the run.
+// and passes it to the runner. At the end it writes the faults down as an experiment that repeats the run. A *step* is
+// a fault that only runs a command of the user beside the nodes.
 
 import { z } from 'zod'
 import { MAX_FAULTS } from '../../api/cluster/status.ts'
@@ -68,9 +69,9 @@ export class ScriptedRun {
     const { file, experiment } = this.#experimentWith([
       ...this.#written.map((each, index) => ({
         ...each,
-        ...modelTime(index, this.#run.script.isOver(each.name)),
+        ...placeholderTimes(index, this.#run.script.isOver(each.name)),
       })),
-      { ...modelTime(this.#written.length, false), ...written },
+      { ...placeholderTimes(this.#written.length, false), ...written },
     ])
     const runs = planRuns(experiment.parsed, { testnet, world: isLocal ? 'local' : 'cluster' }, Date.now())
     const checked = required(runs[0], 'the planned run').experiment
@@ -185,11 +186,12 @@ const recordOf = ({ record }: RunResult): RunRecord => required(record, 'the rec
  * Returns made-up times with which a script's faults are checked for conflicts. Faults that are over follow each other,
  * and each active fault lies within the active ones before it.
  */
-const modelTime = (index: number, isOver: boolean): Pick<FaultSpec, 'at' | 'duration'> =>
+const placeholderTimes = (index: number, isOver: boolean): Pick<FaultSpec, 'at' | 'duration'> =>
   isOver
     ? { at: `${index}m`, duration: '1s' }
     : { at: `${MAX_FAULTS + index}m`, duration: `${2 * (MAX_FAULTS - index) + 1}m` }
 
+/** Refuses a fault whose timing a script cannot control, such as one with `at`, or one that never ends. */
 function assertUntimed({ name, stage, at, when, repeat, duration, ...action }: WrittenFault): void {
   const refuse = (message: string, fix: string): never => {
     throw new UsageError(`fault ${name} ${message}`, fix, 'invalid-input')

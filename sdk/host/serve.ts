@@ -1,4 +1,5 @@
-// Carries the calls of the parent process to a `LibraryHost`.
+// Runs in the host process of the library. It receives the RPC calls of the user's test process, which is its parent,
+// and passes them to a `LibraryHost`.
 
 import { connectRpc } from '../../foundation/rpc/connection.ts'
 import { InterruptedError } from '../errors.ts'
@@ -8,6 +9,7 @@ import type { HostRpc } from '../library/protocol.ts'
 import { recordChannel } from '../library/record-channel.ts'
 import { LibraryHost } from './host.ts'
 
+/** Serves calls until the parent disconnects. It then aborts the open calls, stops the testnet and exits. */
 export function serveParent(): void {
   const host = new LibraryHost()
   const calls = new Map<number, { readonly abort: AbortController; readonly done: Promise<unknown> }>()

@@ -1,4 +1,4 @@
-// Waits until the nodes of a testnet have reached a goal.
+// Implements `until` of the library, which waits until the nodes of a testnet have reached a given height.
 
 import { z } from 'zod'
 import { followsChain } from '../../api/testnet/roles.ts'

@@ -63,6 +63,10 @@ export function findChains(probed: readonly ProbedMember[]): FoundChain[] {
     })
 }
 
+/**
+ * Leaves out the members that only forward requests to a node. Among members with the same node id, the one that looks
+ * least like a proxy stays.
+ */
 function withoutProxies(chain: readonly FoundNode[]): FoundNode[] {
   // Rates how likely a member is a proxy. A node also listens for its peers, so it has a port that answers no API.
   const suspicion = (it: FoundNode): number =>
@@ -76,5 +80,6 @@ function withoutProxies(chain: readonly FoundNode[]): FoundNode[] {
   })
 }
 
+/** Returns the API that has answered. For a port that asks for credentials, it guesses from the port's number. */
 const likelyApi = ({ node, port, needsCredentials }: FoundNode): ApiProbe | undefined =>
   node?.probe ?? apiProbes.find(({ usualPorts }) => needsCredentials && usualPorts.includes(port))

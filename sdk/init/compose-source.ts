@@ -10,7 +10,8 @@ import type { NodeSource } from './source.ts'
 
 /**
  * Starts the copy. `composeFiles` has the paths as the user wrote them, and `folder` is where the Testnet's file will
- * be. @throws LocalError
+ * be.
+ * @throws LocalError
  */
 export async function composeSource(
   composeFiles: ComposeFiles,

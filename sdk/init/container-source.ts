@@ -1,4 +1,5 @@
-// Gives `init` access to running containers, through an agent in their container engine.
+// Gives `trellis init` access to running containers, through the engine agent, a helper container that can reach their
+// ports. A *member* is a container that `init` examines to see whether it is a node.
 import { randomBytes } from 'node:crypto'
 import type { AddressInfo } from 'node:net'
 import { EngineAgent } from '../../local/containers/agent.ts'

@@ -1,5 +1,6 @@
-// Decides what the Testnet of a chain says. Each value comes from a flag, or else from the findings, or else from a
-// question with a guess.
+// Decides the values of the Testnet that `trellis init` writes for one chain. Each value comes from a flag, or else
+// from the *findings*, which are what `init` has observed of the nodes, or else from a question with a guess. `signs`
+// are the findings that point to a kind of consensus.
 import { promisesOfProtocol } from '../../api/testnet/promises.ts'
 import { describeApi } from '../../clients/families/specs.ts'
 import type { ConsensusKind, Payer } from '../../clients/observer/study/api-study.ts'
@@ -106,6 +107,7 @@ async function settleConsensus(
   return answer ? { value: answer as ConsensusKind } : guess
 }
 
+/** Returns the settings that follow from the kind of consensus: finality, quorum, and who makes the blocks. */
 function promisesOf({ value, note }: Noted<ConsensusKind>, { signs }: ChainFindings, namesProducers: boolean) {
   const { finality, blocks, quorum } = consensusKinds[value]
   const entries: [string, Noted][] = [['promises.finality', { value: finality, note }]]
@@ -125,6 +127,7 @@ function promisesOf({ value, note }: Noted<ConsensusKind>, { signs }: ChainFindi
   return entries
 }
 
+/** Decides which nodes make blocks: from the flag, from the chain, or by a question with a guess from their names. */
 async function settleValidators({ nodes, signs }: ChainFindings, { name, answers, ask }: DraftTerms) {
   const all = nodes.map(node => node.name)
   const namesIn = (answer: string): string[] => answer.split(/[\s,]+/).filter(Boolean)
@@ -154,6 +157,7 @@ async function settleValidators({ nodes, signs }: ChainFindings, { name, answers
     : guessed(guess, 'from the names; a node that makes no blocks has `role: full`')
 }
 
+/** Tells whether the producer of each block can be matched to a known validator. */
 function canNameProducers({ nodes, signs }: ChainFindings, validators: readonly string[]): boolean {
   const validatorNodes = nodes.filter(({ name }) => validators.includes(name))
   if (!validatorNodes.every(({ validator }) => validator)) return false
@@ -163,6 +167,7 @@ function canNameProducers({ nodes, signs }: ChainFindings, validators: readonly 
   return signs?.producers.every(producer => producer && known.includes(producer)) ?? true
 }
 
+/** Decides which blocks must survive a crash. @throws UsageError if the flag needs a finality that the chain lacks */
 async function settleCrashPromise(hasFinality: boolean, { name, answers, ask }: DraftTerms): Promise<Noted> {
   if (answers.survivesCrash === 'finalized' && !hasFinality)
     throw new UsageError(
@@ -178,6 +183,7 @@ async function settleCrashPromise(hasFinality: boolean, { name, answers, ask }: 
   return answer ? { value: answer } : guessed(guess, `${meaning}; write \`nothing\` if the chain does not promise that`)
 }
 
+/** Decides who pays for test transactions, and asks for a key if none is known. @throws UsageError */
 async function settlePayer(
   { api, payer: seen, payerWith }: ChainFindings,
   { name, selection, answers, ask }: DraftTerms,

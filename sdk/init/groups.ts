@@ -1,4 +1,5 @@
-// Puts the nodes of a chain into the fewest groups that can express all differences between them.
+// Puts the nodes of a chain into groups, for the Testnet that `trellis init` writes. Nodes share a group if they have
+// the same role, weight and API port.
 import { nodeNameFor } from '../../testnet/selected.ts'
 import type { ChainDraft } from './draft.ts'
 import type { StudiedNode } from './findings.ts'
@@ -20,8 +21,8 @@ export interface DraftGroup {
 }
 
 /**
- * Returns the groups of a chain. `others` are the members of the source that are not nodes of this chain. No group gets
- * the name of a member.
+ * Returns the groups of a chain. `others` are the services, containers or pods that are not nodes of this chain. No
+ * group gets the name of one of them, or of a node.
  */
 export function groupNodes(
   { nodes, validators }: ChainDraft,

@@ -1,4 +1,6 @@
-// Finds the chains of a source, and writes a Testnet for each with which as many checks as possible work (ADR 28).
+// The core of `trellis init` for existing nodes (ADR 28). It finds the chains in a *source*, which is a Compose project
+// or a set of containers, pods or URLs, and describes each as a Testnet with which as many checks as possible work. A
+// *member* is one service, container, pod or URL of the source.
 import { listed } from '../../foundation/text/listed.ts'
 import { OUTSIDE_ADVICE } from '../../local/containers/compose/command.ts'
 import { LocalError } from '../../local/errors.ts'

@@ -1,4 +1,5 @@
-// Decides which files belong to which node, from the files that their containers use.
+// Finds each node's data folders and validator key file, from the files that its container uses. `trellis init` writes
+// them into the Testnet, so that a fault can wipe the node and a run knows which validator it is.
 import { posix } from 'node:path'
 import type { ContainerMount, UsedFiles } from '../../local/containers/used-files.ts'
 import { liesIn } from '../../runtime/host/data-files.ts'

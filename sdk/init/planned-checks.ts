@@ -51,6 +51,7 @@ function promiseOf({ settings, api }: ChainDraft, field: 'finality' | 'survivesC
   return { value, basis: `(${shown}${note?.startsWith('guessed') ? ', guessed' : ''})` }
 }
 
+/** Returns a row if Trellis cannot read the chain's blocks, or has seen no new one. */
 function readingRows({ api, nodes: [first], blocks, problem, settings }: ChainDraft): CheckRow[] {
   const fix = 'complete the lines that are marked FILL IN'
   if (first.needsCredentials) return [missing('blocks', 'the API asks for credentials', fix)]

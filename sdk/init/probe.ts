@@ -1,4 +1,5 @@
-// Finds out what a port of a service speaks.
+// Finds out for `trellis init` which API a port serves, by sending it the requests of each chain API that Trellis
+// knows.
 import { z } from 'zod'
 import { requestValue } from '../../clients/checks/user-requests.ts'
 import { type ApiProbe, apiProbes } from '../../clients/families/probes.ts'

@@ -1,4 +1,5 @@
-// Reads the small files that a Compose project has beside its file, or that it mounts or builds.
+// Reads the small files that a Compose project has beside its file, or that it mounts or builds. `trellis init`
+// searches them for keys and for the chain's settings.
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, relative, resolve } from 'node:path'
 import type { ComposeModel } from '../../local/containers/compose/model.ts'

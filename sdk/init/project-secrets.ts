@@ -1,4 +1,5 @@
-// Finds the private keys and mnemonics that a Compose project has in its own files. They are the same in every run.
+// Finds the private keys and mnemonics that a Compose project has in its own files, and that are therefore the same in
+// every run. `trellis init` tests them to find a funded account that can pay for transactions.
 import { basename } from 'node:path'
 import type { KnownSecret } from '../../clients/observer/study/api-study.ts'
 import type { ComposeModel } from '../../local/containers/compose/model.ts'

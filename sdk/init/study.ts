@@ -1,4 +1,5 @@
-// Watches a chain without any fault, with the reader that a run would use. It changes nothing.
+// Observes an existing chain for `trellis init`, to learn its block interval, consensus, validators, funded accounts
+// and data folders. It uses the same API reader as a run, and changes nothing.
 import type { StandardApi } from '../../api/client/client-api.ts'
 import { loadCalendarStudy, loadStudy } from '../../clients/families/studies.ts'
 import type { ChainApi } from '../../clients/observer/chain-api.ts'
@@ -29,7 +30,7 @@ export async function studyChain(chain: FoundChain, source: NodeSource, terms: W
   const standard = chain.nodes[0].node?.probe.standard
   const study = standard && (await loadStudy(standard))
   const seen: Partial<ChainFindings> = standard
-    ? await watch(chain, standard, study, source, terms).catch((error: Error) => ({ problem: error.message }))
+    ? await readChain(chain, standard, study, source, terms).catch((error: Error) => ({ problem: error.message }))
     : {}
   terms.signal.throwIfAborted()
   const { nodes = chain.nodes, signs } = seen
@@ -73,7 +74,8 @@ async function findFiles({ nodes }: FoundChain, { members }: NodeSource): Promis
   return files
 }
 
-async function watch(
+/** Reads through the nodes' API everything that the findings need. It throws if the chain cannot be read. */
+async function readChain(
   { nodes }: FoundChain,
   standard: StandardApi,
   study: ApiStudy | undefined,

@@ -81,6 +81,7 @@ export function testnetText(
   return `${[documents.join('\n---\n'), ...remarks.map(remark => `# ${remark}`)].join('\n')}\n`
 }
 
+/** Returns the lines of one Testnet. `jobs` are the services that may end, and `ties` link it to other chains. */
 function testnetLines(
   draft: ChainDraft,
   selection: NodeSelection,
@@ -166,6 +167,7 @@ function calendarHint(hasChain: boolean): string[] {
   return hasChain ? indented([advice, `# ${example}`]) : [advice, `# chain: { ${example} }`]
 }
 
+/** Returns the `load` line, which lets Trellis send transactions, or nothing if that is impossible or not needed. */
 function loadLines({ api, payer, settings }: ChainDraft, { kind }: NodeSelection): string[] {
   if (!payer) return []
   if (payer.kind === 'free') return settings.has('promises.emptyBlocks') ? [line('load', LOAD)] : []
@@ -183,6 +185,7 @@ function commonDataPaths({ nodes }: DraftGroup): readonly string[] | undefined {
   return nodes.every(({ data }) => isDeepStrictEqual(data?.paths ?? [], paths)) ? paths : undefined
 }
 
+/** Returns the lines that select a group's nodes: by URL, by pod labels, or by containers. */
 function selectionLines(group: DraftGroup, { kind }: NodeSelection): string[] {
   const { nodes, labels } = group
   const [{ port, node, needsCredentials }] = nodes

@@ -1,5 +1,5 @@
-// Finds the lines that the Testnets of one Compose project need in order to be valid: which testnet depends on which,
-// and which owns each service.
+// Finds the *ties* for `trellis init` when one Compose project has several chains: which Testnet depends on which, and
+// which owns each service. Without them, the written Testnets would be invalid.
 import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { type Testnet, testnetSchema } from '../../api/testnet/testnet.ts'
 import { divideProject } from '../../local/containers/compose/division.ts'

@@ -1,4 +1,5 @@
-// Waits until the members of a source have opened their APIs.
+// Lets `trellis init` wait until the *members* of a source, which are the services, containers, pods or URLs that it
+// examines, have opened their APIs.
 
 import { pause } from '../../foundation/async/pause.ts'
 import { plural } from '../../foundation/text/format.ts'

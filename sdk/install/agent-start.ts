@@ -1,4 +1,5 @@
-// Finds the net agents of a cluster, and waits until every machine has one.
+// Finds the net agents of a cluster, and waits until every machine has one. A net agent is a privileged pod that drops
+// and delays the packets of nodes.
 import { setTimeout as delay } from 'node:timers/promises'
 import type { V1DaemonSet } from '@kubernetes/client-node'
 import { AGENT_SELECTOR } from '../../operator/other-builds.ts'

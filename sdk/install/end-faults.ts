@@ -1,4 +1,5 @@
-// Prepares the removal of the operator or of its net agents, so that no fault and no rule stays in a pod (ADR 17).
+// Prepares the removal of the operator or of its net agents, so that no fault stays in force and no packet rule stays
+// in a pod (ADR 17). A net agent is a privileged pod that sets such rules on one machine.
 
 import { pause } from '../../foundation/async/pause.ts'
 import { listed } from '../../foundation/text/listed.ts'

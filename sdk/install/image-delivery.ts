@@ -65,6 +65,7 @@ interface Loader {
   readonly needsRoot?: boolean
 }
 
+/** Returns how to deliver the images: by the user's option, or else with the tool that fits the cluster's machines. */
 export function chooseDelivery({ machines, programs, asRoot, registry, loadWith }: DeliveryInput): Delivery {
   if (registry !== undefined) return push(registry, programs)
   if (loadWith !== undefined)
@@ -137,6 +138,7 @@ function runtimeLoader({ name, version, labels, runtime }: ClusterMachine): Load
 const OTHER_WAYS =
   'push the images with --registry HOST/PATH, or name a command that loads an archive with --load-with COMMAND'
 
+/** Returns the delivery to a registry, with skopeo, Docker or Podman. */
 function push(registry: string, programs: DeliveryInput['programs']): Delivery {
   const to = `registry ${registry}`
   const target = ({ reference }: Image): string => `${registry}/${reference}`

@@ -27,6 +27,7 @@ export interface InstallOptions extends HelmPlace {
   readonly agents?: boolean
   /** This is the path of a file with values for the chart. */
   readonly values?: string
+  /** Each wait for a part of Trellis to become ready may take this many milliseconds. */
   readonly timeout?: number
   readonly dryRun?: boolean
 }

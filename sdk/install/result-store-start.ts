@@ -1,4 +1,5 @@
-// Waits until the store of results is ready, and says what it keeps.
+// Lets `trellis install` wait for the store of results, the service that keeps the folders of finished runs in a
+// cluster, and says how long it keeps them.
 
 import { tryParseJson } from '../../foundation/json/json.ts'
 import { storeFactsSchema, whyNotLasting } from '../../operator/results/protocol.ts'

@@ -1,4 +1,5 @@
-// Uploads a folder of this pod as one result to the store. The pod's token is valid only for that result.
+// Uploads the folder of a run from the runner's pod to the cluster's store of results. Each file or subfolder is one
+// *part* of the result. The pod's token is valid only for that result.
 
 import { createReadStream, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -54,6 +55,7 @@ export class ResultWriter {
     return this.#stored.has(part)
   }
 
+  /** Returns where and for how long the store keeps results. */
   async facts(signal: AbortSignal): Promise<StoreFacts> {
     return storeFactsSchema.parse(await this.#send('GET', '/v1/store', signal))
   }

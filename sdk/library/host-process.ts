@@ -1,5 +1,6 @@
-// The process that does the library's work, on the Node that Trellis needs (ADR 2). It stops its testnet when this
-// process ends, however it does. The code in this folder must run on Node 20.
+// Starts and calls the *host*, a child process that does the library's work on the Node.js version that Trellis needs
+// (ADR 2). The host stops its testnet when the user's process ends, even if that is killed. The code in this folder
+// runs in the user's process, and so must work on Node 20.
 
 import { type ChildProcess, fork } from 'node:child_process'
 import type { Socket } from 'node:net'

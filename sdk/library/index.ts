@@ -107,8 +107,15 @@ export async function judge(record: RunRecord | string | URL, options: JudgeOpti
  *
  * @throws TrellisError when the search cannot begin. What it finds is in the report, and is no error.
  * @example
- * const report = await explore('testnet.yaml', { simulated: true, faults: ['kill'], runs: 2, seed: '7', out:
- * 'out/found' }) assert.deepEqual(report.finds, []) assert.ok(report.tried.restarts > 0)
+ * const report = await explore('testnet.yaml', {
+ *   simulated: true,
+ *   faults: ['kill'],
+ *   runs: 2,
+ *   seed: '7',
+ *   out: 'out/found',
+ * })
+ * assert.deepEqual(report.finds, [])
+ * assert.ok(report.tried.restarts > 0)
  * assert.ok(report.unreached.includes('a sync from scratch'))
  */
 export async function explore(

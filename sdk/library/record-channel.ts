@@ -1,5 +1,6 @@
-// The channel between the library and its host. A record can be too large for one message, so its operations are sent
-// ahead in pieces.
+// The RPC channel between the library and its host process. The record of a run can be too large for one message, so
+// its operations (the workload's transactions and reads) are sent ahead in pieces. In a message, `a` holds the
+// arguments of a call and `r` its result.
 
 import type { ChildProcess } from 'node:child_process'
 import type { RunRecord } from '../../chaos/journal/record.ts'

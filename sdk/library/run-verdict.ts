@@ -62,6 +62,7 @@ async function runCheck(
   }
 }
 
+/** Writes the requested files. The reports need a new host process, because that of the run may have ended. */
 async function save({ record, verdict, folder, yaml }: JudgedRun, files: VerdictFiles): Promise<void> {
   if (files.experiment !== undefined && yaml === undefined)
     throw new TrellisError('refused', 'a record that is judged again has no experiment file; save it after the run')

@@ -66,6 +66,10 @@ export function runningTestnet(host: HostProcess, layout: TestnetLayout): Runnin
   }
 }
 
+/**
+ * Calls the user's function, which injects faults, and returns the judged run. If the function throws or the signal
+ * aborts, it cancels the run and rethrows.
+ */
 async function runScript(
   host: HostProcess,
   body: (chaos: Chaos) => unknown,

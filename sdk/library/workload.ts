@@ -1,4 +1,5 @@
-// Runs the user's workload function for as long as the runner wants, and carries its operations to the host.
+// Runs the user's workload function, which sends their own transactions during an experiment. It polls the host
+// process, which says when the function must begin and end, and passes on the operations that it reports.
 import { setTimeout } from 'node:timers/promises'
 import type { HostProcess } from './host-process.ts'
 import type { ReportedOperation, WorkloadFunction } from './types.ts'
@@ -8,7 +9,7 @@ let workloads = 0
 
 const withBigInts = (_: string, value: unknown): unknown => (typeof value === 'bigint' ? String(value) : value)
 
-/** Calls `run` with the number by which the host knows the workload. */
+/** Calls `run` with the number by which the host knows the workload, and runs `body` during that call. */
 export async function withWorkload<T>(
   host: HostProcess,
   body: WorkloadFunction | undefined,

@@ -1,4 +1,5 @@
-// Finds and aborts the experiments that run on this machine.
+// Finds and aborts the experiments that run on this machine. A running experiment holds a *claim* on its testnet, which
+// names the experiment and its process.
 import { LEASE_MS } from '../../chaos/model/run-length.ts'
 import { abortExperiment, claimed, type ExperimentClaim } from '../../local/state/experiment-claim.ts'
 import { chooseTestnet, type LocalTestnet, listTestnets } from '../../local/state/testnets.ts'

@@ -1,4 +1,5 @@
-// Runs the steps and checks of an experiment as processes on this machine.
+// Runs the user's own commands in an experiment, which are its steps and checks, as processes on this machine. They get
+// the endpoints and accounts of a node as environment variables.
 
 import { readFileSync } from 'node:fs'
 import { environmentAt } from '../../api/access.ts'
@@ -19,6 +20,7 @@ import { askAccess, nodeAccessOf } from './access.ts'
 /** Matches the variables that an earlier `trellis env` may have set for another testnet. */
 const STALE = /^TRELLIS_(ACCOUNT_|CHAIN_|.*_URL$)/
 
+/** Returns the environment without those variables. */
 export const withoutStale = (env: NodeJS.ProcessEnv) =>
   Object.fromEntries(Object.entries(env).filter(([name]) => !STALE.test(name)))
 
@@ -29,6 +31,7 @@ interface KnownAccess {
   readonly asked?: TestnetAccess | undefined
 }
 
+/** Returns the runner's interface to these commands. The runner must call `prepare` first. */
 export function localCommands(folder: string, record: TestnetRecord, { ofOthers, asked }: KnownAccess): Commands {
   const { env } = process
   const inherited = withoutStale(env)

@@ -63,7 +63,7 @@ export function localDriver(userEnv: NodeJS.ProcessEnv, ownRoot?: string): Drive
     testnet: async name => requireRunning(root, name).record.testnet as Testnet,
     reports: async (name): Promise<WithNotes<TestnetReport[]>> => {
       const testnets = name === undefined ? listTestnets(root) : [chooseTestnet(root, name)]
-      const reports = await Promise.all(testnets.map(report))
+      const reports = await Promise.all(testnets.map(reportTestnet))
       const none = 'no testnet runs on this machine; start one with `trellis up FILE`'
       const notes = testnets.length === 0 ? [none] : reports.flatMap(each => each.notes)
       return { value: reports.map(each => each.value), notes }
@@ -152,7 +152,7 @@ const deadNote = ({ name, standing, record }: LocalTestnet): string[] =>
       ]
     : []
 
-async function report(testnet: LocalTestnet): Promise<WithNotes<TestnetReport>> {
+async function reportTestnet(testnet: LocalTestnet): Promise<WithNotes<TestnetReport>> {
   const { name, record } = testnet
   if (record === undefined || testnet.standing !== 'running') {
     return { value: { ...summarizeTestnet(testnet, undefined, Date.now()), conditions: [] }, notes: deadNote(testnet) }
@@ -169,6 +169,7 @@ async function report(testnet: LocalTestnet): Promise<WithNotes<TestnetReport>> 
   return { value, notes: nodeTroubles(name, rows, hasAttachedNodes(record)) }
 }
 
+/** Throws a UsageError unless the node is among `names`. `others` are further names that it may suggest. */
 function checkNode(
   { name }: LocalTestnet,
   node: string,

@@ -1,4 +1,4 @@
-// Saves the testnets of a failed run into the store of this machine.
+// Saves the node data of a failed run on this machine, so that `trellis up --from` can restore the testnet later.
 
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { LocalError } from '../../local/errors.ts'

@@ -1,4 +1,5 @@
-// Feeds the dashboard from this machine, with the records of supervisors and the status of nodes.
+// Feeds the dashboard from this machine, with the records of supervisors and the status of nodes. Each *round* of
+// polling gives a *picture*, which is the snapshot of a testnet that the dashboard draws.
 
 import { statSync } from 'node:fs'
 import type { NodeEvent } from '../../api/observing/observation.ts'
@@ -60,6 +61,7 @@ export function localFeed(root: string, emit: OnFeed): Feed {
   return createFeed(source, emit)
 }
 
+/** Starts the polling for one testnet, or for the list of all if none is given, until the scope's signal aborts. */
 function follow(root: string, testnet: WatchedTestnet | undefined, scope: FeedScope): void {
   const { emit, signal } = scope
   const lost = (error: Error): void => emit({ kind: 'lost', at: Date.now(), reason: error.message })
@@ -113,7 +115,7 @@ class WatchedTestnet {
   picture: TestnetPicture | undefined
   /** Whether no node answered in the last round. */
   silent = false
-  #read: { readonly stamp: string; readonly found: LocalTestnet | undefined } = { stamp: '', found: undefined }
+  #cached: { readonly stamp: string; readonly found: LocalTestnet | undefined } = { stamp: '', found: undefined }
 
   constructor(root: string, name: string) {
     this.root = root
@@ -149,9 +151,10 @@ class WatchedTestnet {
     const stat = statSync(recordFile(this.folder), { throwIfNoEntry: false })
     const stamp = `${stat?.mtimeMs} ${stat?.size} ${stat?.ino}`
     // A testnet whose supervisor was found dead is checked every time.
-    const known = !reread && this.#read?.stamp === stamp && this.#read.found?.standing === 'running'
-    if (!known || this.#turn++ % STANDING_ROUNDS === 0) this.#read = { stamp, found: findTestnet(this.root, this.name) }
-    const { found } = this.#read
+    const known = !reread && this.#cached?.stamp === stamp && this.#cached.found?.standing === 'running'
+    if (!known || this.#calls++ % STANDING_ROUNDS === 0)
+      this.#cached = { stamp, found: findTestnet(this.root, this.name) }
+    const { found } = this.#cached
     if (!found) throw new Error(`there is no testnet ${this.name} on this machine`)
     if (found.standing === 'dead')
       throw new Error(`the supervisor of ${this.name} is gone: \`trellis up FILE\` restarts it with its data`)
@@ -159,11 +162,12 @@ class WatchedTestnet {
       throw new Error(`${this.name} is not running; start it with \`trellis up FILE\``)
     return { testnet: found, record: found.record }
   }
-  #turn = 0
+  #calls = 0
 }
 /** Even if the record has not changed, every fourth call checks whether the supervisor still runs. */
 const STANDING_ROUNDS = 4
 
+/** Polls the nodes once and emits the picture. It also emits the newest blocks if the heads have changed. */
 async function round(watched: WatchedTestnet, { blocks: blockCount, emit, signal }: FeedScope): Promise<void> {
   const { testnet, record } = watched.running()
   const now = await askNodes(record, { watcher: watched.watcher })

@@ -90,11 +90,13 @@ function logFile(node: string, path: string, source: LogLine['source']): LogFile
 
 const wholeSize = ({ path, size }: LogFile): number => size + sizeOf(logCopies(path).older)
 
+/** Returns the whole lines among the last `END_BYTES` of the file. */
 function readEnd({ path, size, parse }: LogFile): LogLine[] {
   const text = readAt(path, Math.max(0, size - END_BYTES), Math.min(size, END_BYTES)).toString()
   return parse(size > END_BYTES ? text.slice(text.indexOf('\n') + 1) : text)
 }
 
+/** Returns all lines that rotation has kept: the beginning of the log, the older file and the current one. */
 function readWhole({ path, size, parse }: LogFile): LogLine[] {
   const textOf = (file: string, bytes = sizeOf(file)): string => readAt(file, 0, bytes).toString()
   const copies = logCopies(path)

@@ -1,4 +1,5 @@
-// Runs an experiment on a testnet of this machine.
+// Runs an experiment on a testnet of this machine. A run first *claims* its testnets, so that no other experiment uses
+// them at the same time.
 
 import { dirname } from 'node:path'
 import { setFlagsFromString } from 'node:v8'
@@ -62,8 +63,8 @@ export function requireRunning(root: string, name: string): LocalTestnet & { rea
 }
 
 /**
- * Returns the given testnet, or the named one of this machine, which need not be running. @throws UsageError,
- * LocalError
+ * Returns the given testnet, or the named one of this machine, which need not be running.
+ * @throws UsageError, LocalError
  */
 export function localTestnetUnderTest(on: string | Testnet, env: NodeJS.ProcessEnv): TestnetUnderTest {
   if (typeof on !== 'string') return { testnet: on, world: 'local' }
@@ -132,6 +133,7 @@ function tokensOf(folder: string, { nodes, engine }: TestnetRecord): string[] {
 
 type RunningHere = { readonly folder: string; readonly record: TestnetRecord }
 
+/** Returns the tokens, keys and secret variables that must not appear in the run's folder. */
 function secretsOf({ folder, record }: RunningHere): string[] {
   const accounts = readSetupAccounts(folder, required(record.nodes[0], 'the first node').name)
   const project = readJson(projectSecretsFile(folder))
@@ -216,6 +218,7 @@ export async function recordHere(
   }
 }
 
+/** Builds the runner's target for each claimed testnet, runs the experiment, and returns its record and the targets. */
 async function recordOnClaimed(
   all: readonly RunningHere[],
   { testnet, experiment, script, ownWorkload, endsBy, showsGaps, previous, onProgress, openJournal }: RunRequest,

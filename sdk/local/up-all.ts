@@ -62,6 +62,7 @@ export async function upHere(
       if (isPrivate) rmSync(root, removalOptions)
     }
   }
+  // Ends all testnets after one has failed, and rethrows. Their data stays if any of them existed before.
   const giveUp = async (error: unknown): Promise<never> => {
     ending.abort()
     await Promise.allSettled([...starts.keys()].map(untilReady))

@@ -77,6 +77,7 @@ export async function upOne(
   return startSupervisor(request.root, provisioned, request, progress, signal)
 }
 
+/** Starts the supervisor's process, shows its progress, and returns the handle with which to await and stop it. */
 function startSupervisor(
   root: string,
   { folder, record, resumed }: ProvisionedTestnet,
@@ -163,6 +164,10 @@ function startSupervisor(
   }
 }
 
+/**
+ * Waits until the nodes are connected and on one chain, and with `finalizing` also finalize. It returns without an
+ * error after the timeout.
+ */
 async function awaitConvergence(
   record: TestnetRecord,
   finalizing: boolean,

@@ -4,21 +4,22 @@ import type { ListedRuns } from '../../local/state/runs.ts'
 import { phaseLabels } from '../model/phase-labels.ts'
 import { type WatchedExperiment, watchedFault } from '../watch/picture.ts'
 
+/** Returns the running or last experiment as the dashboard shows it. The list has at most one entry. */
 export function localExperiments(runs: ListedRuns, testnet: string): WatchedExperiment[] {
   const { claim, running, ended } = runs.read()
   const run = claim ? running : ended.at(-1)
-  const fold = run?.follow()
+  const journal = run?.follow()
   const known = claim ?? run?.listed
   if (!known) return []
-  const { phase, message, faults = [], traffic, routes } = fold?.read() ?? {}
-  const timeline = fold?.timeline() ?? []
+  const { phase, message, faults = [], traffic, routes } = journal?.read() ?? {}
+  const timeline = journal?.timeline() ?? []
   const shown = {
     name: known.experiment,
     testnet,
     startedAt: known.since,
     faults: faults.map(watchedFault),
     timeline,
-    traffic: fold?.testnet === testnet ? traffic : undefined,
+    traffic: journal?.testnet === testnet ? traffic : undefined,
     routes,
   }
   if (claim) {

@@ -58,6 +58,7 @@ function serviceRows(spec: unknown, { groups = [] }: TestnetStatus): ConditionRo
     })
 }
 
+/** Returns the Testnet's conditions in their usual order, without those that only report progress. */
 export function conditionRows({ conditions = [] }: TestnetStatus): ConditionRow[] {
   const rank = (type: string): number => {
     const at = (testnetConditions as readonly string[]).indexOf(type)

@@ -2,6 +2,7 @@
 import { glyphs, type Style } from '../../foundation/text/theme.ts'
 import type { NodeRow } from './node-rows.ts'
 
+/** Gives each state its glyph and colour. */
 const marks: Readonly<Record<NodeRow['state'], readonly [string, Style]>> = {
   ready: [glyphs.good, 'good'],
   'not-joined': [glyphs.idle, 'dim'],

@@ -4,6 +4,7 @@ import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { listed } from '../../foundation/text/listed.ts'
 
+/** Returns the paths of these fields in each of the three places that can set them. */
 const inLayers = (...fields: string[]): string[] =>
   ['defaults', 'groups', 'services'].flatMap(layer => fields.map(field => `${layer}.${field}`))
 
@@ -15,6 +16,7 @@ const unusedBy = {
   containers: [...ofCluster, ...inLayers('pod.securityContext.*', 'pod.env.valueFrom')],
   simulation: [...ofCluster, ...inLayers('resources.limits'), 'image', 'ttl'],
 }
+/** Matches the fields of `pod` that containers on one machine do use. */
 const USED_BY_CONTAINERS = /\.pod\.(imagePullPolicy|env|securityContext(\.(runAsUser|runAsGroup|fsGroup))?)$/
 const ofExperiment = ['testnetVersion', 'faults.run.image', 'checks.image', 'workload.image']
 const where = { processes: 'on one machine', containers: 'on one machine', simulation: 'in a simulation' }

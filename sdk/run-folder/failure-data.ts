@@ -1,5 +1,5 @@
-// The testnets that failed runs have saved, and the bound on their size and age (ADR 15). They contain keys, so they
-// are not in the folders of the runs, which people share and CI systems upload.
+// Stores the node data that failed runs have saved, and limits its size and age (ADR 15). The data contains keys, so it
+// is not in the folders of the runs, which people share and CI systems upload.
 
 import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
@@ -16,7 +16,10 @@ const MAX_AGE_MS = FAILURE_DATA_DAYS * 24 * 3_600_000
 /** A file that has not grown for this long has lost the process that was writing it. */
 const WRITING_MS = 3_600_000
 
-/** A spare file belongs to a trial of a search that has no folder, or none yet. */
+/**
+ * A file's ending gives its state. A *spare* file comes from a run of a search that has no folder, or none yet, and is
+ * the first to be deleted.
+ */
 const ENDINGS = { kept: '.tgz', spare: '.tgz.spare', writing: '.tgz.writing' }
 const withEnding = (file: string, ending: keyof typeof ENDINGS): string => file.replace(/\.tgz$/, ENDINGS[ending])
 

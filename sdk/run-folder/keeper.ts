@@ -47,7 +47,7 @@ export class EvidenceKeeper {
   #secrets: RunSecrets | undefined
   #recording: Partial<Recording> = {}
   /** Whether the journal was written into the folder as the run went. */
-  #isLive = false
+  #hasLiveJournal = false
   #journalFile: number | undefined
   /** Whether the folder is to stay. */
   #isBegun = false
@@ -83,7 +83,7 @@ export class EvidenceKeeper {
 
   /** Creates the folder, and returns the function that appends text to its journal. */
   openJournalFile(): (text: string) => void {
-    this.#isLive = true
+    this.#hasLiveJournal = true
     this.#writeRecording()
     this.#attempt('the journal cannot be written', () => {
       if (this.#folder) this.#journalFile = openSync(join(this.#folder, runFiles.journal), 'ax')
@@ -101,7 +101,7 @@ export class EvidenceKeeper {
     const { record, reported } = recording
     this.closeJournal()
     this.#recording = { ...this.#recording, ...recording }
-    const mayHaveSecrets = !this.#isLive && (record?.injector ?? reported?.fidelity) !== 'simulated'
+    const mayHaveSecrets = !this.#hasLiveJournal && (record?.injector ?? reported?.fidelity) !== 'simulated'
     const secrets = mayHaveSecrets ? this.#learnSecrets() : undefined
     this.record = record && (secrets?.recorded(record) ?? record)
   }
@@ -145,7 +145,7 @@ export class EvidenceKeeper {
       const { record, journal, testnetFolder } = this.#recording
       const documents = documentsOf(this.#request, record && repeatedBy?.(record))
       const safe = (this.#secrets ?? new RunSecrets(documents)).documents(documents)
-      const recorded = this.#isLive && this.#folder ? {} : { record: this.record, journal }
+      const recorded = this.#hasLiveJournal && this.#folder ? {} : { record: this.record, journal }
       const folder = this.#folder ?? createRunFolder(this.#root, experiment.metadata.name, Date.now())
       // In a container an absolute path names a file of the image, and a relative one is among the Testnet's scripts.
       const shipsFiles = shipsScripts(testnet.spec)
@@ -222,6 +222,7 @@ export class EvidenceKeeper {
     }
   }
 
+  /** Calls `write`, and returns whether it succeeded. An error is printed after `what`, and not thrown. */
   #attempt(what: string, write: () => void): boolean {
     try {
       write()

@@ -1,5 +1,5 @@
-// Rewrites the paths in a testnet or an experiment that is written to another folder. They are relative to the
-// document's file.
+// Rewrites the relative paths in a testnet and an experiment, so that they still work when the documents are copied
+// into the folder of a run.
 
 import { isAbsolute, relative, resolve } from 'node:path'
 import { validatorChanges } from '../../api/experiment/validator-changes.ts'
@@ -54,5 +54,5 @@ export function withPaths(candidate: Candidate, origins: Origins, write: (absolu
   } as Candidate
 }
 
-/** Returns the path as a word of a command in a file of this folder. */
+/** Returns the path relative to the folder. It begins with `./` or `../`, which marks a word of a command as a path. */
 export const wordFrom = (folder: string, path: string): string => relative(folder, path).replace(/^(?!\.\.\/)/, './')

@@ -128,6 +128,7 @@ function mapTexts<T>(value: T, replace: (text: string) => string, skipped?: Read
   return visit(value, '') as T
 }
 
+/** Learns the secrets of one run, and redacts them in its documents, record, verdict and logs. */
 export class RunSecrets {
   readonly #redactor = new Redactor()
   /**

@@ -51,9 +51,11 @@ const limitsWork = ({ resource }: QuotaLine): boolean => /(^|[./])(pods|cpu|memo
 export class ClusterConcurrency {
   readonly #nodes: number
   readonly #overloads = new OverloadLimit()
-  #before: ClusterReading | undefined
+  /** This is the first reading, from before any run. */
+  #firstReading: ClusterReading | undefined
   /** Holds what a run of the testnet as written takes from each line of the quotas. */
   #demands: ReadonlyMap<string, number> | undefined
+  /** The cluster has room for this many runs of the testnet as written. It need not be a whole number. */
   #fitting = 1
   #runs = 0
   /** The current runs have this many pods together. */
@@ -90,8 +92,8 @@ export class ClusterConcurrency {
 
   /** Sets `jobs` to what the cluster has room for. The first reading must be from before the first run. */
   adjust(reading: ClusterReading): void {
-    this.#before ??= reading
-    const { quotas } = this.#before
+    this.#firstReading ??= reading
+    const { quotas } = this.#firstReading
     const usedBefore = new Map(quotas.map(line => [lineKey(line), line.used]))
     // Pods of others may have ended since the first reading.
     const demandOf = (line: QuotaLine): number =>

@@ -57,6 +57,7 @@ export class Concurrency {
   #firstAtMs: number | undefined
   readonly #nodes: number
   readonly #cores: number
+  /** This is the initial number of runs at a time, which follows from the cores and the nodes alone. */
   readonly #usual: number
 
   /** `nodes` is the number of nodes in one testnet. */
@@ -81,10 +82,10 @@ export class Concurrency {
   begin(atMs: number, nodes = this.#nodes): (atMs: number, wasOverloaded: boolean) => void {
     const size = (nodes + OVERHEAD_NODES) / (this.#nodes + OVERHEAD_NODES)
     this.#runs++
-    this.#count(atMs, size)
+    this.#addRunTime(atMs, size)
     return (endMs, wasOverloaded) => {
       this.#runs--
-      this.#count(endMs, -size)
+      this.#addRunTime(endMs, -size)
       this.#overloads.noteRun({ fromMs: atMs, toMs: endMs, wasOverloaded }, this.#jobs)
       this.#jobs = Math.min(this.#jobs, this.#overloads.jobs)
     }
@@ -105,7 +106,7 @@ export class Concurrency {
     const before = this.#reading
     if (reading.atMs - before.atMs < ADJUST_MS) return
     this.#reading = reading
-    this.#count(reading.atMs, 0)
+    this.#addRunTime(reading.atMs, 0)
     this.#busyMs += reading.busyMs - before.busyMs
     const coresPerRun = this.#busyMs / this.#runMs
     this.#busyMs *= KEPT_SHARE
@@ -120,7 +121,8 @@ export class Concurrency {
     if (step < 0 || hasRoom) this.#jobs += step
   }
 
-  #count(atMs: number, change: number): void {
+  /** Adds the time since the last call to `#runMs`, and then changes the total size of the runs by `change`. */
+  #addRunTime(atMs: number, change: number): void {
     this.#runMs += this.#size * (atMs - this.#countedAtMs)
     this.#countedAtMs = atMs
     this.#size += change

@@ -1,4 +1,5 @@
-// Lowers the number of runs at a time after an overload, and raises it again after a while.
+// Limits how many runs of a suite or a search execute at a time. It lowers the limit after a run that found its machine
+// overloaded, and raises it again after several runs that did not.
 
 /**
  * After this many runs without an overload, one more run at a time is tried, because another program may have caused

@@ -109,6 +109,7 @@ export class Scheduler {
     }
   }
 
+  /** Reads the load of the machine or the cluster, and updates how many runs may execute. */
   async #adjust(): Promise<void> {
     const { jobs, readCluster } = this.#options
     if (this.#concurrency instanceof Concurrency) this.#concurrency.adjust(readMachine())

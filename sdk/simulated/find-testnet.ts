@@ -1,4 +1,4 @@
-// Finds the Testnet that a simulated experiment names. It need not run.
+// Finds the Testnet that a simulated experiment names. That testnet need not be running.
 import { globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { isDocument, parseAllDocuments } from 'yaml'

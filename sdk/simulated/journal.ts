@@ -11,6 +11,7 @@ import { MAX_CARRIED_JOURNAL } from '../run-folder/files.ts'
 /** At least this much real time passes between two reports of progress. */
 const SHOW_EVERY_MS = 200
 
+/** Returns `onText`, which takes each piece of the journal, and `finish`, which is called after the last one. */
 export function receiveJournal({ onProgress, openJournalFile, needsFolder }: RunRequest) {
   const reader = new JournalReader({ onEntry: onProgress && showProgress(onProgress) })
   let journal = ''
@@ -29,8 +30,8 @@ export function receiveJournal({ onProgress, openJournalFile, needsFolder }: Run
       }
     },
     /**
-     * Returns the journal and its record, or undefined if not even one whole entry has arrived. @throws Error if the
-     * journal is damaged
+     * Returns the journal and its record, or undefined if not even one whole entry has arrived.
+     * @throws Error if the journal is damaged
      */
     finish: () => {
       if (damage) throw damage

@@ -1,4 +1,4 @@
-// Runs simulations in a process of its own, because they replace Node's clock.
+// Runs simulations in a child process, because a simulation replaces Node.js' clock with a virtual one.
 
 import { type ChildProcess, fork, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -20,6 +20,7 @@ import { ConnectionLost, connectRpc, type RemoteCalls } from '../../foundation/r
 import { placements } from '../../testnet/expand.ts'
 import { UsageError } from '../errors.ts'
 
+/** These V8 options tune the garbage collector of the child process. */
 const flags = [
   // A simulation makes many objects that live for a moment.
   '--min-semi-space-size=32',

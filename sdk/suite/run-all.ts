@@ -1,4 +1,6 @@
-// The loop above `up` and `run`: the runs of a folder, of a matrix or of many seeds, or a single one (ADR 33).
+// Carries out all runs of one `trellis chaos run`: those of a folder, of variations or of many seeds, or a single one
+// (ADR 33). It starts and stops their testnets if asked to, and repeats runs that an overloaded machine may have
+// spoilt.
 
 import type { ComparedRun } from '../../api/results/verdict.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
@@ -171,6 +173,7 @@ class Suite<Request extends SuiteRequest> {
     if (this.#errors.length > 0 && !this.#hasResult) throw this.#errors[0]
   }
 
+  /** Starts a testnet if needed, carries out the batch's runs on it in order, and then stops or keeps it. */
   async #runBatch(batch: readonly Request[], onResult: OnResult<Request>): Promise<void> {
     const { start, onKept, progressOf } = this.#options
     const [first] = batch
@@ -197,7 +200,7 @@ class Suite<Request extends SuiteRequest> {
         await this.#runOne(request, place, progress, onResult)
       }
     } catch (error) {
-      for (const request of batch) this.#fail(request, error, onResult)
+      for (const request of batch) this.#reportError(request, error, onResult)
     }
     if (started && this.#isKept) {
       started.detach?.()
@@ -227,11 +230,12 @@ class Suite<Request extends SuiteRequest> {
       if (hasFailed && failsFast)
         this.#failed.abort(new InterruptedError('another run has failed', 'leave out --fail-fast'))
     } catch (error) {
-      this.#fail(request, error, onResult)
+      this.#reportError(request, error, onResult)
     }
   }
 
-  #fail(request: Request, error: unknown, onResult: OnResult<Request>): void {
+  /** Reports a run that could not be carried out as inconclusive, and remembers its error. */
+  #reportError(request: Request, error: unknown, onResult: OnResult<Request>): void {
     // Among several runs, one that an interrupt has ended counts as not run. An error of the judge is still reported,
     // because it names the record.
     if (this.#signal.aborted && this.#size > 1 && !(error instanceof UsageError && error.code === 'internal')) return

@@ -1,4 +1,5 @@
-// Selects which runs of a suite one command carries out, and in which order.
+// Selects which runs of a suite one command carries out, and in which order. A *shard* is the part of a suite that one
+// machine runs, and `values` are the experiment, seed and variations that identify a run.
 
 import { hash } from 'node:crypto'
 import type { ComparedRun, Comparison, Shard } from '../../api/results/verdict.ts'

@@ -1,6 +1,6 @@
 // Works out whether a chain advances, and if not, why. It uses the age of the last block, the sides of a partition, and
 // the consensus rounds of the nodes. The feeds put the result into their pictures, so that the dashboard and the page
-// say the same. docs/guides/watch.md states the rules.
+// say the same. docs/guides/watch.md states the rules. A *picture* is a feed's snapshot of a testnet.
 import { isFinalByVotes } from '../../api/testnet/promises.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { LEAST_WAITS } from '../../chaos/history/chain/block-interval.ts'
@@ -81,7 +81,7 @@ export class ChainFollower {
   /** Returns the picture with its `progress`. Call it for each picture in turn. */
   withProgress(picture: TestnetPicture): TestnetPicture {
     const { at, nodes, report } = picture
-    this.#see(report.height?.max, at)
+    this.#noteHeight(report.height?.max, at)
     const members = nodes.find(({ validators }) => validators)?.validators?.members
     if (members) this.#weights = new Map(members.map(({ key, weight }) => [this.#names.get(key) ?? key, weight]))
     const answering = nodes.filter(({ head }) => head !== null)
@@ -114,7 +114,7 @@ export class ChainFollower {
     }
   }
 
-  #see(height: number | undefined, at: number): void {
+  #noteHeight(height: number | undefined, at: number): void {
     if (height === undefined || height <= (this.#height ?? -1)) return
     if (this.#height !== undefined) this.#last = { height, at }
     this.#first ??= this.#last
@@ -169,6 +169,7 @@ export class ChainFollower {
     return new Set(voting.map(({ name }) => name))
   }
 
+  /** Returns each side of the active partition, with its voting power and whether it has the quorum. */
   #sides(picture: TestnetPicture, answering: readonly WatchedNode[]): CutSide[] {
     const [cut, other] = faultsInForce(picture).filter(({ members = [] }) => members.length > 1)
     const sides = cut?.members ?? []

@@ -1,4 +1,5 @@
-// Describes events of nodes in sentences.
+// Builds the list of events that the dashboard and the page show. Its lines come from the events of nodes, and from the
+// differences between two *pictures*, which are successive snapshots of a testnet.
 
 import type { Branch } from '../../api/observing/branch.ts'
 import type { NodeEvent } from '../../api/observing/observation.ts'

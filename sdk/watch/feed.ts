@@ -1,5 +1,6 @@
 // A feed is the source of the dashboard's data, from this machine or from a cluster. It retries by itself and never
-// throws. It reports errors as `lost` events.
+// throws. It reports errors as `lost` events. The *focus* is the testnet and node that the user is viewing, and a
+// *picture* is the snapshot of a testnet.
 import type { PeerStatus } from '../../api/observing/observation.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { summarizeLinked } from './linked.ts'
@@ -100,6 +101,7 @@ function followWithLinked(source: FeedSource, scope: FeedScope): void {
   source.follow({ ...scope, emit })
 }
 
+/** Polls the log and the peers of the node that has the focus, and emits them together. */
 function followDetail(source: FeedSource, node: string | undefined, { testnet, signal, emit }: FeedScope): void {
   if (testnet === undefined || node === undefined) return
   let log: readonly string[] = []

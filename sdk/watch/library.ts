@@ -1,4 +1,4 @@
-// Lists the experiments in examples/chaos, which the dashboard can start.
+// Lists the ready-made experiments in examples/chaos, which the dashboard and the page can start.
 import { libraryFiles, readExperimentFile } from '../documents.ts'
 import { planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
 import { readInput } from '../input-file.ts'

@@ -1,4 +1,5 @@
-// What the screens show of each of several testnets that belong together (ADR 26).
+// Sums up *linked* testnets, which are the chains of a setup with several (ADR 26), for the dashboard and the page. A
+// *picture* is the feed's snapshot of one testnet, and a *route* is one direction of a bridge.
 import type { RouteProgress } from '../../api/testnet/bridge.ts'
 import { faultsOn, type LinkedTestnetRow, type TestnetPicture, type WatchedExperiment } from './picture.ts'
 
@@ -14,6 +15,7 @@ export function summarizeLinked(key: string, picture: TestnetPicture | undefined
   return { ...known, state, tone: ready < nodes ? 'warn' : 'good' }
 }
 
+/** Returns the names of the active faults that hit this testnet or its links, separated by commas. */
 export const activeFaultsText = (testnet: string, experiments: readonly WatchedExperiment[]): string =>
   faultsOn(testnet, experiments)
     .flatMap(({ name, state }) => (state === 'active' ? name : []))

@@ -1,4 +1,4 @@
-// Reads the latest blocks of nodes, which only some views need.
+// Reads the latest blocks from nodes on this machine, for the views of the dashboard and the page that list blocks.
 
 import { z } from 'zod'
 import { readForDisplay } from '../../chaos/target/node-client.ts'

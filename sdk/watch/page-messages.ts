@@ -1,4 +1,5 @@
-// Defines the calls on the WebSocket between the page and the command. The page imports only the types.
+// Defines the calls on the WebSocket between the browser page and the command `trellis open`, which serves it. The page
+// imports only the types.
 import { z } from 'zod'
 import type { Genesis } from '../../api/configs/node-config.ts'
 import { MAX_INPUT_CHARS } from '../../api/parsing/parse.ts'

@@ -1,4 +1,5 @@
-// How the light node of the page reaches full nodes: as their peer where it can, else through the command (ADR 34).
+// Chooses how the light node in the browser page of `trellis open` reaches full nodes (ADR 34). It connects to them as
+// a peer where it can. Otherwise the command relays its requests.
 import type { BrowserTransport } from '../../api/testnet/browser-transports.ts'
 import { UsageError } from '../errors.ts'
 

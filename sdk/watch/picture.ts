@@ -1,5 +1,5 @@
-// Defines the data that a feed sends. A picture is the complete state of a testnet at one moment, and not a difference,
-// so a lost picture does no harm.
+// Defines the data that a *feed*, the live source of the dashboard and the page, sends to them. A *picture* is the
+// complete state of a testnet at one moment, and not a difference, so a lost picture does no harm.
 
 import type { BlockRef, NodeEvent, PeerStatus } from '../../api/observing/observation.ts'
 import type { TrafficSeries } from '../../api/results/traffic.ts'

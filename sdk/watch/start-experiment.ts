@@ -1,5 +1,5 @@
-// Starts an experiment on the testnet that the dashboard shows, whichever testnet its file names, and aborts one in
-// a cluster.
+// Starts an experiment for the dashboard or the page, on this machine or in a cluster. It runs on the testnet that is
+// shown, even if its file names another. This file also aborts experiments in a cluster.
 
 import { spawn } from 'node:child_process'
 import { closeSync, openSync, readFileSync } from 'node:fs'
@@ -56,6 +56,7 @@ export async function startHere(root: string, testnet: string, file: string, env
   return `${metadata.name} is waiting; its output is in ${logFile}`
 }
 
+/** Returns the first error line in the command's log, or else its last line. */
 function failureIn(file: string): string {
   try {
     const lines = readFileSync(file, 'utf8').trim().split('\n')

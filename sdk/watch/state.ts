@@ -1,4 +1,5 @@
-// Holds what the dashboard and the page know about the testnets, and applies the events of the feed to it.
+// Holds what the dashboard and the page know about the testnets, and applies the events of the feed to it. A *picture*
+// is the feed's snapshot of a testnet.
 import type { HeadSummary, TestnetReport } from '../model/testnet-summary.ts'
 import { boundaryLines, branchEventLines, type EventLine, eventLine, experimentLines } from './event-text.ts'
 import {
@@ -88,6 +89,7 @@ export function withFocus<S extends WatchState>(state: S, testnet: string, node:
   return node === state.node ? next : { ...next, detail: undefined }
 }
 
+/** Returns the state after one event of the feed. It ignores events about a testnet or node that is not shown. */
 export function update<S extends WatchState>(state: S, event: FeedEvent): S {
   switch (event.kind) {
     case 'testnets': {

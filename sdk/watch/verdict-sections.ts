@@ -1,4 +1,5 @@
-// Reads the lines of a verdict in a status (chaos/report/formats/status-lines.ts), for the dashboard and the web page.
+// Parses the text lines of a verdict into sections, for the dashboard and the web page. A line is either the title of a
+// section, or `OUTCOME: TITLE: VALUE` (chaos/report/formats/status-lines.ts).
 
 import type { FindingOutcome } from '../../chaos/report/outcome.ts'
 import { required } from '../../foundation/required.ts'

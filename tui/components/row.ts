@@ -21,6 +21,7 @@ interface RowProps {
   readonly gap?: number
 }
 
+/** Shows one line: first the cells that have a width, and then the others, which share the rest of the line. */
 export const RowOfCells = memo(({ cells, indent = 1, gap = 0 }: RowProps) => {
   const fixedCells = cells.filter(({ width }) => width !== undefined)
   const otherCells = cells.filter(({ width }) => width === undefined)

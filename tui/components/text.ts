@@ -1,5 +1,6 @@
 // All text on the screen goes through these components, and never directly into Ink's `Text`. They apply the theme, and
-// they remove control characters: Ink would pass on the colours, links and line breaks in a node's log or name.
+// they remove control characters: Ink would pass on the colours, links and line breaks in a node's log or name. A
+// *tone* is a meaning, such as `good` or `warn`, to which the theme gives a colour.
 import { stripVTControlCharacters } from 'node:util'
 import { Box, Text, type TextProps, Transform } from 'ink'
 import { Children, createContext, createElement as h, type ReactNode, use } from 'react'

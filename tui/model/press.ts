@@ -1,4 +1,4 @@
-// Applies a key to the state. This file is pure: it returns a side effect as an action.
+// Applies a key press to the state of the terminal dashboard. This file is pure: it returns a side effect as an action.
 import { type Command, commandOf } from '../keys.ts'
 import { idsOf, listingOf } from './lists.ts'
 import { confirmStart, pressInPrompt } from './prompt.ts'

@@ -1,4 +1,5 @@
-// The figures of an experiment's workload: its rates, and how long its transactions wait.
+// Computes what the dashboard shows of an experiment's test transactions: their rates, and their *waits*. A wait is a
+// percentile (`rank`) of the time that transactions take to reach a `stage`, such as inclusion in a block.
 import {
   presentWait,
   type TrafficSeries,

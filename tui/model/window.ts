@@ -1,4 +1,4 @@
-// The sizes that both the keys and the views depend on.
+// Defines the sizes of the terminal dashboard that both its key handling and its views depend on.
 import { type DashboardState, topOf } from './state.ts'
 
 export interface ScreenSize {

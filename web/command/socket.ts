@@ -1,4 +1,4 @@
-// The connection to the command that serves the page (cli/open/session.ts).
+// Connects the browser page to the command `trellis open`, which serves it (cli/open/session.ts).
 
 import { connectRpc } from '../../foundation/rpc/connection.ts'
 import { webSocketChannel } from '../../foundation/rpc/web-channels.ts'

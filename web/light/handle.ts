@@ -1,4 +1,4 @@
-// Starts the worker that runs the light node, and serves the worker's calls in the page.
+// Starts the web worker that runs the page's light node, and serves the worker's calls in the page.
 import { ConnectionLost, connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { webWorkerChannel } from '../../foundation/rpc/web-channels.ts'
 import type { PageSocket } from '../command/socket.ts'
@@ -7,6 +7,7 @@ import { NodeConnections } from './connections.ts'
 import type { LightState, PageEnd, ShownTestnet, WorkerEnd } from './messages.ts'
 
 export class LightHandle {
+  /** The page keeps this up to date. The worker polls it, to learn which nodes to follow and which blocks to verify. */
   shown: ShownTestnet = { nodes: [], blocks: [] }
   readonly #connections: NodeConnections
   readonly #onState: (state: LightState) => void

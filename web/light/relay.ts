@@ -1,5 +1,5 @@
-// Sends requests through the command to the HTTP port of a node. This is for nodes that a browser cannot connect to
-// (ADR 34).
+// Connects the page's light node to a full node that a browser cannot reach directly (ADR 34). Each request goes to the
+// command `trellis open`, which relays it to the node's HTTP port.
 import type { BrowserConnection } from '../../node/browsers/connection.ts'
 import { RequestFailed } from '../../node/port/stack.ts'
 import { type MethodLimits, methodLimits } from '../../node/stacks/limits.ts'

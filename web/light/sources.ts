@@ -50,6 +50,7 @@ export class LightSources {
     return [...this.#followed.values()]
   }
 
+  /** Handles an offence that the syncer reports. It drops a node that has lied, or has not answered for a long time. */
   offended(node: string, offence: SyncOffence): void {
     if (lies.has(offence)) this.liars.set(node, offence)
     if (lies.has(offence) || this.#isSilent(node)) void this.disconnect(node)

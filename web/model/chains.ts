@@ -1,5 +1,5 @@
-// Keeps the chains of a testnet over the last minutes, in the shapes that the charts of the report draw. This file
-// is pure.
+// Keeps the last minutes of a testnet's chains for the page's chart, in the shapes that the HTML report draws too. Each
+// *picture*, which is a snapshot of the testnet, adds one sample. This file is pure.
 import type { Branch } from '../../api/observing/branch.ts'
 import type { BranchSample } from '../../chaos/model/chain/branch-history.ts'
 import { branchByNode } from '../../chaos/model/chain/branches.ts'
@@ -55,7 +55,10 @@ export function periodsOf<T>(history: readonly ChainSample[], read: (sample: Cha
   return periods
 }
 
-/** Returns the nodes that are ready and have whole blocks. The chains take turns, so that each is among the first. */
+/**
+ * Returns the ready nodes that have whole blocks. The order alternates between branches, so that the first few nodes
+ * cover every branch.
+ */
 export function nodesToAsk(nodes: readonly WatchedNode[], branches: readonly Branch[]): string[] {
   const branchOf = branchByNode(branches)
   const full = nodes.filter(({ state, role }) => state === 'ready' && role !== 'light')

@@ -1,5 +1,5 @@
-// Decides how the drawing of the network shows the partitions that are in force, whether links still cross them or not.
-// This file is pure.
+// Decides how the page's drawing of the network shows the *cuts*, which are the active partitions. It goes by the
+// faults, and not by the connections that are still open. This file is pure.
 import { MAX_SHOWN_SIDES, type WatchedFault } from '../../sdk/watch/picture.ts'
 
 export interface CutInForce {

@@ -1,4 +1,5 @@
-// Looks up a height, a hash or an address: first with proofs, then by asking nodes. A result says which it was.
+// Looks up a height, a hash or an address for the page's search field. It first lets the page's light node prove the
+// item, and then asks full nodes. Each result says whether it was proven or only reported.
 import * as z from 'zod/mini'
 import type { NodeResponse } from '../../sdk/driver.ts'
 
@@ -79,6 +80,7 @@ function queryOf(text: string): string | number {
   throw new Error('enter a height, or the 64 hex digits of a block, a transaction or an account')
 }
 
+/** Asks several nodes for an item of each kind, without proofs. @throws Error if no request succeeds */
 async function reports(
   kinds: readonly LookupItem['kind'][],
   query: string | number,

@@ -15,6 +15,7 @@ const AROUND = 200
 const EYE = 0.4
 
 const byId = (id: string): HTMLElement => required(document.getElementById(id), 'element', id)
+/** Holds the rows around the one at which the timeline opens. They are unpacked first, so that the page shows early. */
 const near = await unpack('near-rows')
 const { from, to, zero, opening } = near
 const list = byId('entries')
@@ -36,6 +37,7 @@ const rowAt = (index: number): TimelineRow => required(rows[index], 'row', index
 const firstDrawn = (): number => Math.max(0, centre - AROUND)
 const drawnRows = (): HTMLElement[] => [...list.children] as HTMLElement[]
 
+/** Reads the data of an element, which is JSON, compressed with gzip and encoded in base64. */
 function unpack(id: string): Promise<TimelineData> {
   const text = atob(byId(id).textContent)
   const bytes = new Uint8Array(text.length).map((_, index) => text.charCodeAt(index))

@@ -72,6 +72,9 @@ export class PageStore {
     }
   }
 
+  /**
+   * Adds the picture to the history, starts the light node if needed, and tells it which nodes and blocks are shown.
+   */
   #pictureArrived(picture: TestnetPicture): void {
     const { history, dashboard, light } = this.state
     if (history.length === 0) void this.#followLinks()
@@ -86,6 +89,7 @@ export class PageStore {
     if (this.#light) this.#light.shown = { nodes, blocks }
   }
 
+  /** Polls the peers of the nodes for the drawing, while the page is visible. */
   async #followLinks(): Promise<void> {
     const peersOf = async (node: string) =>
       [node, await this.socket.ask({ kind: 'peers', node }).catch(() => [])] as const

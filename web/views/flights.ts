@@ -1,4 +1,5 @@
-// Animates blocks: a ring around the node that produced one, and a dot along each link that carried it.
+// Animates blocks: a ring around the node that produced one, and a dot along each link that carried it. Each such
+// animation is a *flight*.
 import type { Spot } from '../../chaos/report/charts/network-layout.ts'
 import { circle, clearedPen, coloursOf } from './network-drawing.ts'
 

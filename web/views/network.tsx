@@ -1,5 +1,5 @@
-// The card with the drawing of the network. The list of nodes above it and the key below it offer the same to keyboards
-// and screen readers.
+// The card with the drawing of the network. The list of nodes above the drawing and the legend below it give the same
+// information to users of keyboards and screen readers.
 import { useEffect, useMemo, useRef } from 'preact/hooks'
 import { isService } from '../../api/testnet/roles.ts'
 import { branchByNode, chainsOf } from '../../chaos/model/chain/branches.ts'

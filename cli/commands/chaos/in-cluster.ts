@@ -17,6 +17,7 @@ import type { RunDisplay } from '../../run-display.ts'
 import type { Terminal } from '../../terminal.ts'
 import { type ReportOptions, reportComparison, reportRun } from './reports.ts'
 
+/** Holds what `leaveToOperator` needs to follow a series of runs, and to report them. */
 interface SeriesOptions {
   readonly options: ReportOptions
   readonly terminal: Terminal

@@ -98,6 +98,7 @@ async function judgeRun(
   })
 }
 
+/** Judges the recording. If there is a `recordFile`, it first writes the record there. */
 function judgeAgain(recording: Recording, recordFile: string | undefined, progress: StepListener): RunResult {
   if (recording.record && recordFile) storeRecord(recording.record, recordFile, progress)
   return judgeRecording(recording, progress)

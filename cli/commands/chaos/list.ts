@@ -78,6 +78,7 @@ async function listOnThisMachine(
   }
 }
 
+/** Lists the experiments of the cluster, together with the stored results of deleted ones. */
 async function listInCluster(
   driver: Driver,
   cluster: Cluster,
@@ -101,6 +102,7 @@ async function listInCluster(
   }
 }
 
+/** Lists the runs of one experiment in the cluster, with their heal times. */
 async function listHistory(
   cluster: Cluster,
   name: string,

@@ -49,6 +49,7 @@ export const addResultOptions = (command: Command): Command =>
     .option('-v, --verbose', 'show all findings with their evidence, and the figures')
     .addOption(outputOption(['table', 'json', 'yaml']))
 
+/** Adds the options of `addResultOptions`, and those that need the records of the runs. */
 export const addReportOptions = (command: Command): Command =>
   addResultOptions(command)
     .option('--coverage <file>', "write which of the clients' code ran, as lcov")
@@ -83,7 +84,7 @@ export function reportRun(
   const results = { record, logs, folder: folder && shownPath(folder), report: report && shownPath(report) }
   const stored = results.folder ?? source ?? (record && options.record)
   const more = stored && !options.verbose ? pastableCommand(terminal, 'chaos', 'judge', stored, '-v') : undefined
-  terminal.out(verdictFor(verdict, options, terminal, { ...results, ...scene, more }))
+  terminal.out(formatVerdict(verdict, options, terminal, { ...results, ...scene, more }))
   if (options.output === 'json' || options.output === 'yaml') {
     if (scene.restore) terminal.err(`\`${scene.restore}\` ${RESTORE_NOTE}`)
     if (folder) terminal.err(`results: ${results.folder}`)
@@ -113,18 +114,19 @@ export function reportComparison(
   }
   if (output === 'json' || output === 'yaml') terminal.out(encodeOutput(comparison, output))
   else {
-    if (verbose) for (const { verdict } of comparison.runs) terminal.out(verdictFor(verdict, { verbose }, terminal))
+    if (verbose) for (const { verdict } of comparison.runs) terminal.out(formatVerdict(verdict, { verbose }, terminal))
     terminal.out(comparisonText(comparison, lineOptionsFor(terminal)))
   }
   setExit(exitCodes[comparison.result] as ExitCode)
 }
 
+/** Returns the colour and width with which a report is printed on this terminal. */
 export const lineOptionsFor = ({ columns, paint }: Terminal): LineOptions => ({
   color: paint !== plain,
   ...(Number.isFinite(columns) && { width: columns }),
 })
 
-function verdictFor(
+function formatVerdict(
   verdict: Verdict,
   { output, verbose }: Pick<ReportOptions, 'output' | 'verbose'>,
   terminal: Terminal,

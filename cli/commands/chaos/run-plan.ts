@@ -50,7 +50,7 @@ export async function planCommand(command: RunCommand): Promise<CommandPlan> {
   if (options.coverage !== undefined) assertCoverage(planned)
   const isCompared = isFolder || Boolean(experiment.spec.variations ?? options.seeds ?? options.shard ?? options.rerun)
   const about = { ...identityOf(command, planned), ...(isFolder && { unfit }) }
-  const all = requestsOf(planned, options, isCompared, sharedByAllRuns(command))
+  const all = requestsOf(planned, options, isCompared, commonRequestFields(command))
   const { runs, ...selection } = selectRuns(all, options, about, driver.runsFolder)
   const jobs = chooseJobs(command, runs)
   checkReports({ ...options, record: runs[0]?.recordFile })
@@ -139,7 +139,7 @@ function identityOf(
   }
 }
 
-function sharedByAllRuns({ options, operatorCluster, force }: RunCommand): Partial<RunRequest> {
+function commonRequestFields({ options, operatorCluster, force }: RunCommand): Partial<RunRequest> {
   const { replace = false, detach = false } = options
   return {
     ...(operatorCluster && { keep: { replace, detach } }),
@@ -201,6 +201,7 @@ function requestsOf(
     })
 }
 
+/** Returns how many runs execute at a time, or undefined to let the free capacity decide. */
 function chooseJobs(command: RunCommand, runs: readonly NumberedRun[]): number | undefined {
   const { options, experiment, cluster, start, progress } = command
   const what = whatNeedsOperator(experiment, options)

@@ -28,6 +28,7 @@ export function reportOutcome(command: RunCommand, plan: CommandPlan, outcome: R
   if (keptTestnet) terminal.err(keptLine(keptTestnet, command))
 }
 
+/** Returns the line about a testnet that `--keep-running` has left running. */
 function keptLine(testnet: string, { cluster }: RunCommand): string {
   const status = suggestedCommand(cluster, `status ${testnet}`)
   const down = suggestedCommand(cluster, `down ${testnet}`)

@@ -132,6 +132,7 @@ async function readFolder(files: readonly string[]): Promise<Source[]> {
   return found.filter(source => source !== undefined)
 }
 
+/** Reads the option `--on`. Returns the Testnet of a file, or the name of a running testnet. */
 async function readOn(
   { on, simulated, coverage }: RunOptions,
   isInCluster: boolean,
@@ -143,6 +144,7 @@ async function readOn(
   return typeof named === 'object' && coverage !== undefined ? withCoverage(named, true) : named
 }
 
+/** Refuses the options that work only on this machine if a cluster is chosen, and the reverse. */
 function checkWorld(options: RunOptions, isInCluster: boolean): void {
   const refuse = (flags: readonly (keyof RunOptions)[], why: string, fix: string): void => {
     const flag = flags.find(name => options[name] !== undefined)
@@ -195,6 +197,10 @@ function assertNoFailFast({ parsed: { value } }: ExperimentFile, { failFast }: R
   )
 }
 
+/**
+ * Returns how to start the testnet, or undefined if this command starts none. `isFile` means that `--on` names a file.
+ * @throws UsageError if `--from` or `--keep-running` is set although no testnet is started
+ */
 async function startOf({ on, from, keepRunning, simulated }: RunOptions, isFile: boolean) {
   if (on !== undefined && isFile && !simulated) return { file: on, from: await openSavedIfNamed(from) }
   const flag = from ? '--from' : keepRunning && '--keep-running'

@@ -32,15 +32,15 @@ export function findRun(
   const isName = run === undefined || /^[a-z0-9-]{1,253}$/.test(run)
   const isInCluster = namesCluster(options, terminal)
   const found = run === undefined ? undefined : attemptStat(run)
-  if (!isName && found?.isDirectory()) return inFolder(resolve(run), terminal)
+  if (!isName && found?.isDirectory()) return readStoredRun(resolve(run), terminal)
   if (run !== undefined && (!isName || found?.isFile())) return { record: readRun(run), source: run }
   const past = pastRuns(rootOfRunFolders(terminal.env))
   const named = past.find(({ name }) => name === run)
-  if (named) return inFolder(named.folder, terminal)
+  if (named) return readStoredRun(named.folder, terminal)
   if (isInCluster && run !== undefined) return run
   const last = past.find(each => run === undefined || isRunOf(run, each))
-  if (last) return inFolder(last.folder, terminal)
-  if (run !== undefined && found?.isDirectory()) return inFolder(resolve(run), terminal)
+  if (last) return readStoredRun(last.folder, terminal)
+  if (run !== undefined && found?.isDirectory()) return readStoredRun(resolve(run), terminal)
   throw new UsageError(
     run === undefined
       ? 'no run has left a folder on this machine'
@@ -59,7 +59,7 @@ function attemptStat(path: string) {
   }
 }
 
-function inFolder(folder: string, terminal: Terminal): StoredRunEvidence {
+function readStoredRun(folder: string, terminal: Terminal): StoredRunEvidence {
   const evidence = readRunFolder(folder)
   if (evidence.record || evidence.verdict) return { ...evidence, folder }
   throw new UsageError(
@@ -84,4 +84,5 @@ export async function withClusterOf<T>(
   }
 }
 
+/** Returns a listener that prints lasting lines to stderr, and ignores progress updates. */
 export const notesTo = (terminal: Terminal): StepListener => ({ update: () => {}, line: text => terminal.err(text) })

@@ -116,6 +116,7 @@ export async function awaitAborted(
   }
 }
 
+/** Throws a UsageError if the operator has written no status after `ms`, or no result long after the planned end. */
 function assertReported(cluster: Cluster, { metadata: { name }, status }: StoredExperiment, ms: number): void {
   const see = `${cluster.command('chaos list')} shows its state, ${cluster.command(`chaos abort ${name}`)} ends it`
   if (status?.phase === undefined && ms > OPERATOR_WITHIN_MS)

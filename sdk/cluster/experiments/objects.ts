@@ -137,8 +137,8 @@ export async function applyExperiment(
 }
 
 /**
- * Asks the experiment to lift its faults and end. Returns false if it no longer exists. @throws ApiError,
- * ConnectionError
+ * Asks the experiment to lift its faults and end. Returns false if it no longer exists.
+ * @throws ApiError, ConnectionError
  */
 export const setAbort = (cluster: Cluster, experiment: StoredExperiment, signal: AbortSignal): Promise<boolean> =>
   patchExperiment(cluster, experiment, { spec: { abort: true } }, signal)

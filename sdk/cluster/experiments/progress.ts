@@ -1,4 +1,5 @@
-// Derives a runner's progress from the status of an experiment in a cluster and from the operator's view.
+// Rebuilds the progress of an experiment in a cluster, in the same form as a runner on this machine reports it. The
+// sources are the experiment's status, and the nodes and heads from the operator's read API.
 
 import type { NodeView } from '../../../api/cluster/read-api.ts'
 import type { ExperimentStatus } from '../../../api/cluster/status.ts'

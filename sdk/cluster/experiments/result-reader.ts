@@ -1,4 +1,5 @@
-// Reads the results of a namespace from their store, through the API server's service proxy. The role `view` is enough.
+// Reads the results of a namespace from the store of results, a service in the cluster that keeps the folders of
+// finished runs. Requests go through the API server's service proxy, and the role `view` is enough.
 
 import { z } from 'zod'
 import { pause } from '../../../foundation/async/pause.ts'
@@ -75,6 +76,10 @@ export class ResultReader {
     }
   }
 
+  /**
+   * Sends a GET request, and retries server errors for `patienceMs`. Returns undefined if the namespace does not have
+   * the store's address.
+   */
   async #get<T>(path: string, read: (answer: HttpAnswer) => Promise<T>, signal: AbortSignal): Promise<T | undefined> {
     const deadline = performance.now() + this.#patienceMs
     for (let attempt = 1; ; attempt++) {

@@ -132,6 +132,7 @@ export async function readRecording(
   return { reported: verdict, seconds, whyNoRecord: found.none, logs: () => podLogsOfRun(cluster, finished) }
 }
 
+/** Turns a fetched run into a recording, and adds the operator's verdict from the status as `reported`. */
 function withStatus(
   { record, soak, journal, logs, threads = [], folder }: FetchedRun,
   finished: StoredExperiment,
@@ -145,6 +146,7 @@ function withStatus(
   return { ...evidence, record, reported: isAborted ? undefined : resultInStatus(finished).verdict }
 }
 
+/** Builds a result from the experiment's status alone, without its record. */
 export function resultInStatus(finished: StoredExperiment): RunResult {
   const { phase = '', reason = phase, message = '', cause, fidelity, startedAt, endedAt } = finished.status ?? {}
   let result: Verdict['result'] = 'inconclusive'

@@ -1,4 +1,5 @@
-// Reads how much room a cluster has for the runs of a suite or a search.
+// Reads the cores and the quotas of a cluster, from which the scheduler decides how many runs of a suite or a search
+// execute at a time.
 
 import { quantityToScalar } from '@kubernetes/client-node/dist/util.js'
 import { isRunning } from '../../../operator/chaos/run.ts'

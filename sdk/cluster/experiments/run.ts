@@ -1,4 +1,5 @@
-// Lets the operator run an experiment, and fetches its record.
+// Lets the operator run an experiment, and fetches its record. With a *script*, a test that uses the library decides
+// during the run when faults begin and end. The runner learns that through an annotation.
 
 import { randomBytes } from 'node:crypto'
 import { MAX_SERIES_NAME } from '../../../chaos/experiment/schema.ts'

@@ -1,5 +1,5 @@
 // Feeds the dashboard from a cluster. Testnets and experiments come from watches on the API server, and nodes from the
-// operator's stream.
+// operator's stream. A *picture* is the snapshot of a testnet that the dashboard draws.
 
 import { linkedTestnets } from '../../../api/testnet/several-testnets.ts'
 import { experiments, type StoredExperiment, testnetsOfRun } from '../../../operator/chaos/stored-experiment.ts'
@@ -23,6 +23,7 @@ const MIN_EMIT_MS = 250
 const EMIT_MS = 1_000
 const LOG_MS = 3_000
 
+/** Holds one testnet that the dashboard currently follows. */
 interface Session {
   readonly key: string
   readonly testnet: ClusterTestnet
@@ -45,6 +46,7 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
   const stored = new WatchedObjects(cluster, testnets, closed.signal, scheduleEmit)
   const chaos = new WatchedObjects(cluster, experiments, closed.signal, scheduleEmit)
 
+  /** Emits the list of all testnets, and the picture of each one that is followed. */
   function emitPictures(): void {
     timer = undefined
     const at = Date.now()
@@ -67,7 +69,7 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
     const object = stored.get(name)
     const isGone = stored.known && reason === undefined && object === undefined
     const lost = isGone ? `there is no testnet ${name.name} ${cluster.place}` : testnet.lost
-    const picture = lost === undefined ? testnet.picture(object, ofTestnet(chaos.list(), name.name), at) : undefined
+    const picture = lost === undefined ? testnet.picture(object, experimentsOn(chaos.list(), name.name), at) : undefined
     if (!picture) {
       const why = lost ?? reason
       if (why !== undefined) emit({ kind: 'lost', at, reason: why })
@@ -113,7 +115,7 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
 }
 
 /** Returns the experiments of a testnet, the running ones first. */
-function ofTestnet(all: readonly StoredExperiment[], testnet: string): StoredExperiment[] {
+function experimentsOn(all: readonly StoredExperiment[], testnet: string): StoredExperiment[] {
   const byName = new Map(
     all.filter(each => testnetsOfRun(each).includes(testnet)).map(each => [each.metadata.name, each]),
   )

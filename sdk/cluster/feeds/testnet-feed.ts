@@ -1,5 +1,5 @@
 // Follows one testnet in a cluster through the operator's stream. If the operator does not answer, it reads the pods
-// instead.
+// instead. feed.ts asks it for the *picture*, which is the snapshot of a testnet that the dashboard draws.
 
 import type { Branch } from '../../../api/observing/branch.ts'
 import { testnetDocument } from '../../../api/testnet/testnet.ts'
@@ -41,21 +41,22 @@ export class ClusterTestnet {
   #streamed: StreamedTestnet = nothingStreamed
   #heads: readonly Branch[] | undefined
   #followed: { readonly version: string; readonly follower: ChainFollower | undefined } | undefined
-  #asking = false
+  #isAskingHeads = false
   /** This view is used until the operator has answered. */
   #fromPods: PodsView | undefined
+  /** The stream last delivered data at this time, in epoch milliseconds. */
   #heardAt: number | undefined
   /** Says why the operator does not answer. */
-  #silent: string | undefined
+  #whySilent: string | undefined
 
   constructor(options: ClusterTestnetOptions) {
     this.#options = options
-    void this.#follow()
+    void this.#streamWithRetry()
   }
 
   /** Says why the known data may be out of date. It is undefined while data arrives. */
   get lost(): string | undefined {
-    return this.#silent !== undefined && this.#heardAt !== undefined ? `the operator ${this.#silent}` : undefined
+    return this.#whySilent !== undefined && this.#heardAt !== undefined ? `the operator ${this.#whySilent}` : undefined
   }
 
   /**
@@ -88,7 +89,7 @@ export class ClusterTestnet {
       experiments: experiments.map(each => clusterExperiment(each, nodes, name)),
       note: testnet
         ? ''
-        : `the operator ${this.#silent ?? 'has not answered yet'}; this view comes from ${this.#fromPods?.source}`,
+        : `the operator ${this.#whySilent ?? 'has not answered yet'}; this view comes from ${this.#fromPods?.source}`,
     }
     return this.#followerOf(stored)?.withProgress(picture) ?? picture
   }
@@ -109,19 +110,20 @@ export class ClusterTestnet {
     return this.#followed?.follower?.withProducerNames(blocks) ?? blocks
   }
 
-  async #follow(): Promise<void> {
+  /** Reads the operator's stream until the signal aborts, and reconnects with backoff whenever it ends. */
+  async #streamWithRetry(): Promise<void> {
     const { operator, namespace, name, signal, onChange } = this.#options
-    const of = { namespace, name }
+    const testnet = { namespace, name }
     let failures = 0
     while (!signal.aborted) {
       try {
-        const names = (await operator.nodes(of, signal)).slice(0, MAX_FOLLOWED).map(each => each.name)
+        const names = (await operator.nodes(testnet, signal)).slice(0, MAX_FOLLOWED).map(each => each.name)
         await this.#stream(names)
         failures = 0
-        this.#silent = 'ended the stream'
+        this.#whySilent = 'ended the stream'
       } catch (error) {
         if (signal.aborted) return
-        this.#silent = error instanceof OperatorSilent ? error.message : (error as Error).message
+        this.#whySilent = error instanceof OperatorSilent ? error.message : (error as Error).message
         if (this.#heardAt === undefined) await this.#askPods()
       }
       onChange()
@@ -147,7 +149,7 @@ export class ClusterTestnet {
       // The nodes follow in the next message.
       if (frame.kind === 'testnet' && streamed.nodes.size === 0) return
       this.#streamed = streamed
-      this.#silent = undefined
+      this.#whySilent = undefined
       const now = [...streamed.nodes.keys()].slice(0, MAX_FOLLOWED)
       if (frame.kind !== 'testnet' && now.join() !== names.join()) nodesChanged.abort()
       void this.#askHeads()
@@ -166,18 +168,19 @@ export class ClusterTestnet {
    */
   async #askHeads(): Promise<void> {
     const { operator, namespace, name, signal, onChange } = this.#options
-    if (this.#asking) return
-    this.#asking = true
+    if (this.#isAskingHeads) return
+    this.#isAskingHeads = true
     try {
       this.#heads = await operator.heads({ namespace, name }, signal)
       onChange()
     } catch {
       // The stream reports the problem.
     } finally {
-      this.#asking = false
+      this.#isAskingHeads = false
     }
   }
 
+  /** Reads the nodes and heads from the pods, without the operator. */
   async #askPods(): Promise<void> {
     const { cluster, name, namespace, signal } = this.#options
     try {

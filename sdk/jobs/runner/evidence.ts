@@ -1,4 +1,5 @@
-// Uploads the folder of a run to the store of results. It is the same folder that a run writes in every world.
+// Lets the runner of a Kubernetes Job write the folder of its run, as a run on one machine does, and upload it to the
+// cluster's store of results.
 
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -32,6 +33,7 @@ export function jobEvidence(
   const progress = { update: () => {}, line: (text: string) => void problems.push(text) }
   let concluded: EvidenceKeeper | undefined
   return {
+    // Prepares the folder. The runner then calls `conclude` after an ordinary run, or `soak` to run a soak test.
     open: ({ secrets, ...documents }) => {
       const root = place ? mkdtempSync(join(tmpdir(), 'trellis-run-')) : tmpdir()
       let needsFolder = place !== undefined
@@ -80,6 +82,7 @@ export function jobEvidence(
         },
       }
     },
+    // Uploads the folder. Returns the result's id if evidence was stored, and all problems so far.
     store: async (finished, signal) => {
       if (!place) return { problems: ['there is no store of results'] }
       // The logs and the report exist nowhere else, so only the signal ends the wait for a store that is down.

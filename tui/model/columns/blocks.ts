@@ -1,4 +1,5 @@
-// The columns of the list of blocks.
+// Defines the columns of the dashboard's list of blocks. On a narrow screen, the column with the greatest `priority` is
+// left out first. For `numberColumn`, that is the second argument.
 
 import { shortHash } from '../../../api/values/hash.ts'
 import { glyphs } from '../../../foundation/text/theme.ts'

@@ -1,4 +1,5 @@
-// The columns of the list of experiments, and of the library of ready-made experiments.
+// Defines the columns of the dashboard's lists of experiments and of ready-made experiments. On a narrow screen, the
+// column with the greatest `priority` is left out first.
 
 import type { LibraryEntry, WatchedExperiment } from '../../../sdk/watch/picture.ts'
 import { type StatusTone, statusGlyph } from '../../theme.ts'

@@ -1,4 +1,5 @@
-// The columns of the node table.
+// Defines the columns of the dashboard's node table. On a narrow screen, the column with the greatest `priority` is
+// left out first. A *tone* is a meaning, such as `warn`, to which the theme gives a colour.
 
 import type { Branch } from '../../../api/observing/branch.ts'
 import type { Style } from '../../../foundation/text/theme.ts'

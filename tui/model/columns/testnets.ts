@@ -1,4 +1,5 @@
-// The columns of the list of testnets.
+// Defines the columns of the dashboard's list of testnets. On a narrow screen, the column with the greatest `priority`
+// is left out first. For `numberColumn`, that is the second argument.
 
 import { age } from '../../../foundation/text/format.ts'
 import type { TestnetReport } from '../../../sdk/model/testnet-summary.ts'

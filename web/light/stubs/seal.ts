@@ -1,4 +1,5 @@
-// Replaces node/store/seal.ts in the browser. It checks nothing, because IndexedDB checks its own files.
+// Replaces node/store/seal.ts, which detects damaged database files, in the browser's light node. It checks nothing,
+// because IndexedDB checks its own files.
 import type { BrowserLevel } from 'browser-level'
 import type { StoreOperation } from '../../../node/store/seal.ts'
 

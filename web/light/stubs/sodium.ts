@@ -1,3 +1,3 @@
-// Replaces libsodium in the browser. The node's code needs it to match a pool against a filter, and a light node has
-// no pool.
+// Replaces libsodium in the browser's light node. The node's code needs it to match its mempool against a filter, and
+// a light node has no mempool.
 export default undefined

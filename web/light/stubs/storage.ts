@@ -1,5 +1,5 @@
-// Replaces what node/store imports. In the browser the same database interface works over IndexedDB, and there are
-// no files.
+// Replaces LevelDB and the file functions that node/store imports, for the browser's light node. The same database
+// interface works over IndexedDB there, and there are no files.
 export { BrowserLevel as ClassicLevel } from 'browser-level'
 
 export const readdir = async (): Promise<string[]> => []
