@@ -27,6 +27,7 @@ const OWN_KEYS = ['user.trellis.dev/*']
 /** These names are allowed by default, because whoever gives an object such a name means it for Testnets. */
 const OWN_NAMES = ['trellis-user-*']
 
+/** Returns a function that collects the values that `pick` finds in all pod options of a spec. */
 const inPods =
   (pick: (pod: PodOptions) => RequestedValue[]) =>
   ({ defaults, groups, chaos }: Spec): RequestedValue[] => [
@@ -34,6 +35,7 @@ const inPods =
     ...groups.flatMap(({ pod = {} }, index) => below(['groups', index, 'pod'], pick(pod))),
     ...below(['chaos', 'runnerPod'], pick(chaos?.runnerPod ?? {})),
   ]
+/** Returns a function that collects the values that `pick` finds in the `expose` of each group. */
 const inExposed =
   (pick: (expose: Expose) => RequestedValue[]) =>
   ({ groups }: Spec): RequestedValue[] =>
@@ -44,6 +46,7 @@ const inRoutes = (
 ): RequestedValue[] =>
   (['ingress', 'httpRoute'] as const).flatMap(field => (expose[field] ? below([field], pick(expose[field])) : []))
 
+/** Prefixes the path of each requested value with `path`. */
 const below = (path: Path, requested: readonly RequestedValue[]): RequestedValue[] =>
   requested.map(([at, value]) => [[...path, ...at], value])
 const one = (path: Path, value: string | undefined): RequestedValue[] => (value === undefined ? [] : [[path, value]])
@@ -51,15 +54,16 @@ const keys = (field: string, values: object = {}): RequestedValue[] => Object.ke
 
 /** Returns all values at the dotted paths below a Kubernetes object. A `*` in a path stands for each item of a list. */
 const at = (value: unknown, ...paths: string[]): RequestedValue[] =>
-  paths.flatMap(path => follow(value, path.split('.')))
+  paths.flatMap(path => valuesAtPath(value, path.split('.')))
 
-function follow(value: unknown, [part, ...rest]: readonly string[]): RequestedValue[] {
+function valuesAtPath(value: unknown, [part, ...rest]: readonly string[]): RequestedValue[] {
   if (value === undefined || value === null) return []
   if (part === undefined) return [[[], typeof value === 'string' ? value : ANY]]
   const steps = part === '*' && Array.isArray(value) ? [...value.keys()] : [part]
-  return steps.flatMap(step => below([step], follow((value as Record<string, unknown>)[step], rest)))
+  return steps.flatMap(step => below([step], valuesAtPath((value as Record<string, unknown>)[step], rest)))
 }
 
+/** One entry for each field of the chart's `limits`. */
 const table = {
   podLabels: { usual: OWN_KEYS, requested: inPods(({ labels }) => keys('labels', labels)) },
   podAnnotations: { usual: OWN_KEYS, requested: inPods(({ annotations }) => keys('annotations', annotations)) },
@@ -174,6 +178,7 @@ function allowsRange(entries: readonly string[], range: string): boolean {
   return entries.some(entry => entry === ANY || entry === range || containsRange(entry, range))
 }
 
+/** Returns whether the CIDR range `inner` lies within `outer`. It returns false if either is not a CIDR range. */
 function containsRange(outer: string, inner: string): boolean {
   const [network = '', bits] = outer.split('/')
   const [address = '', innerBits] = inner.split('/')

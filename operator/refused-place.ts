@@ -1,4 +1,5 @@
-// Finds the field of a Testnet behind the API server's refusal of an object that the operator made of it. Pure.
+// When the API server refuses an object that the operator has built from a Testnet, this finds the field of the Testnet
+// that caused the refusal, so that the error can name it. A *place* is the path of such a field. Pure.
 
 import type { PodOptions } from '../api/cluster/pod-options.ts'
 import { formatPath, type Path } from '../api/parsing/errors.ts'

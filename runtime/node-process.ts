@@ -1,5 +1,6 @@
 // `NodeProcess` is the view of a node's processes for code that starts programs in the node and applies faults to them.
-// For a built-in node it is `thisProcess`, and for a client it is a `ProgramGroup`.
+// For a built-in node it is `thisProcess`, and for a client it is a `ProgramGroup`. A `ProgramGroup` holds all programs
+// of one run of a client (supervisor/program-group.ts).
 
 import { NODE_PID_VARIABLE } from '../api/configs/sidecar-config.ts'
 import { type AskTracer, askOwnTracer, groupLeader } from './host/native.ts'

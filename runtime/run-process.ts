@@ -1,5 +1,5 @@
-// The life of a built-in node's process: `--config FILE` may be repeated; a later file overrides the earlier ones field
-// by field. Logs one JSON line an event on stdout.
+// Runs a built-in node as a process: it reads the configuration, starts the node, and stops it on a signal. `--config
+// FILE` may be repeated, and a later file overrides the earlier ones field by field. Logs are JSON lines on stdout.
 // Exit codes: 0 after SIGTERM or SIGINT, 3 for an error of the configuration or the machine, 1 for a defect.
 import { flushCompileCache } from 'node:module'
 import type { z } from 'zod'

@@ -121,15 +121,17 @@ export class AgentAdmission {
     )
   }
 
+  /** Asks the API server to which service account and pod the token belongs. */
   async #review(token: string): Promise<{ namespace: string; account: string; pod: PodReference }> {
     const signal = AbortSignal.timeout(ANSWER_WITHIN_MS)
-    const owner = await reviewToken(this.#api, token, AGENT_AUDIENCE, signal).catch(unavailable)
+    const owner = await reviewToken(this.#api, token, AGENT_AUDIENCE, signal).catch(throwUnavailable)
     if (!owner) throw new HttpError('unauthorized', `the API server does not accept the token for ${AGENT_AUDIENCE}`)
     const { account, pod } = owner
     if (!account || !pod) throw forbidden('the token does not belong to a pod')
     return { namespace: account.namespace, account: account.name, pod }
   }
 
+  /** Fetches the object's controller, or returns undefined if it has no controller of this kind. */
   async #ownerOf<T extends KubeObject>(object: KubeObject, kind: ApiResource<T>): Promise<T | undefined> {
     const owner = controllerOf(object, kind)
     return owner && (await this.#get(kind, { namespace: object.metadata.namespace, ...owner }))
@@ -144,7 +146,7 @@ export class AgentAdmission {
       if (error instanceof ApiError && error.status === 404) return undefined
       if (isForbidden(error))
         throw forbidden(`the net agent does not serve namespace ${name.namespace}: ${error.message}`)
-      return unavailable(error)
+      return throwUnavailable(error)
     }
   }
 }
@@ -152,7 +154,8 @@ export class AgentAdmission {
 const controllerOf = ({ metadata }: KubeObject, { apiVersion, kind }: Pick<ApiResource, 'apiVersion' | 'kind'>) =>
   metadata.ownerReferences?.find(owner => owner.controller && owner.apiVersion === apiVersion && owner.kind === kind)
 
-function unavailable(error: unknown): never {
+/** Throws a failed or timed-out API request as the HttpError `unavailable`, and any other error unchanged. */
+function throwUnavailable(error: unknown): never {
   const isOutside = [ApiError, ConnectionError, DOMException].some(kind => error instanceof kind)
   if (!isOutside) throw error
   throw new HttpError('unavailable', `the net agent cannot use the API server: ${(error as Error).message}`)

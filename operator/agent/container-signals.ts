@@ -1,4 +1,5 @@
-// Freezes and signals the container of a pod that others have made (ADR 28).
+// The net agent uses this to freeze and signal the container of a pod that Trellis has not created (ADR 28). In all
+// methods, `uid` is the uid of the pod, and `run` is the uid of the experiment that asks.
 import { readdirSync } from 'node:fs'
 import { constants } from 'node:os'
 import { stopUntilStill } from '../../foundation/process/freeze.ts'
@@ -83,7 +84,8 @@ export class ContainerSignals {
 
 const fieldOf = (text: string, name: string): string => new RegExp(`^${name}:\\s*(\\S+)`, 'm').exec(text)?.[1] ?? '0'
 const statusOf = (pid: number, name: string): string => fieldOf(readProcFile(pid, 'status'), name)
-const isIn = (mask: 'SigCgt' | 'SigBlk', pid: number, signal: NodeJS.Signals): boolean =>
+/** Returns whether the process catches (`SigCgt`) or blocks (`SigBlk`) the signal, according to /proc/PID/status. */
+const isInSignalMask = (mask: 'SigCgt' | 'SigBlk', pid: number, signal: NodeJS.Signals): boolean =>
   ((BigInt(`0x${statusOf(pid, mask)}`) >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n
 
 /**
@@ -94,8 +96,8 @@ const isIn = (mask: 'SigCgt' | 'SigBlk', pid: number, signal: NodeJS.Signals): b
 export const discards = (pid: number, signal: NodeJS.Signals): boolean =>
   signal !== 'SIGKILL' &&
   /^NSpid:.*\s1$/m.test(readProcFile(pid, 'status')) &&
-  !isIn('SigCgt', pid, signal) &&
-  !isIn('SigBlk', pid, signal) &&
+  !isInSignalMask('SigCgt', pid, signal) &&
+  !isInSignalMask('SigBlk', pid, signal) &&
   !readProcFile(pid, 'wchan').includes('sigtimedwait')
 
 /**
@@ -103,8 +105,9 @@ export const discards = (pid: number, signal: NodeJS.Signals): boolean =>
  * shell would not pass the signal on.
  */
 function belowShells(pid: number, all: readonly number[], signal: NodeJS.Signals): number[] {
-  const isDeaf = /^([^\0]*\/)?(a|ba|da)?sh\0/.test(readProcFile(pid, 'cmdline')) && !isIn('SigCgt', pid, signal)
-  const children = isDeaf ? all.filter(other => Number(statusOf(other, 'PPid')) === pid) : []
+  const isShellWithoutTrap =
+    /^([^\0]*\/)?(a|ba|da)?sh\0/.test(readProcFile(pid, 'cmdline')) && !isInSignalMask('SigCgt', pid, signal)
+  const children = isShellWithoutTrap ? all.filter(other => Number(statusOf(other, 'PPid')) === pid) : []
   return children.length > 0 ? children.flatMap(child => belowShells(child, all, signal)) : [pid]
 }
 

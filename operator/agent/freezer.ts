@@ -46,6 +46,7 @@ export class Freezer {
     return (await this.ended) === undefined
   }
 
+  /** Sends one command to the child, and waits for its answer. Returns false if the child has ended instead. */
   async #request(line: string): Promise<boolean> {
     this.#child.stdin.write(`${line}\n`)
     const { done } = await this.#answers.next()

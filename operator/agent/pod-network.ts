@@ -50,6 +50,7 @@ function startOf(pid: string): number {
   return Number(afterName.split(' ')[START_TIME_FIELD])
 }
 
+/** The result of the last walk through /proc: when it was made, and the pids by the uid of their pod. */
 let walked: { readonly at: number; readonly pids: ReadonlyMap<string, readonly string[]> } | undefined
 
 /** Returns the processes of the pod, the oldest first. */

@@ -27,6 +27,7 @@ const controllers = new Map<string, ApiResource<PodController>>([
   ['ReplicaSet', resource<PodController>('apps/v1', 'Deployment', 'deployments')],
 ])
 
+/** Returns the pod's controller as `Kind/name`. For a Deployment's pod, the name is that of the Deployment. */
 function ownerOf(pod: Pod): string {
   const owner = pod.metadata.ownerReferences?.find(({ controller }) => controller)
   return renamingOwner(pod) ?? `${owner?.kind}/${owner?.name}`

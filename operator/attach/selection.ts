@@ -1,5 +1,5 @@
-// Resolves the `pods` selections of a Testnet into its members, or says why it cannot. The operator and the `trellis`
-// command share this code. Pure.
+// Resolves the `pods` selections of a Testnet into its members, or says why it cannot. A *member* is a selected pod,
+// together with the name that it has as a node. The operator and the `trellis` command share this code. Pure.
 
 import { ATTACH_ALLOWED, ATTACH_LABEL, MAX_POD_MEMBERS, type PodMember } from '../../api/cluster/pod-members.ts'
 import { formatPath } from '../../api/parsing/errors.ts'
@@ -67,7 +67,10 @@ export function nextMembers(
   })
 }
 
-/** Returns the member with the freeze limit of its present pod, whose probe may differ from that of the last pod. */
+/**
+ * Returns the member with the freeze limit of its present pod, which is how long the pod can be frozen before its
+ * liveness probe fails. The probe may differ from that of the member's earlier pod.
+ */
 function withFreezeLimit(member: PodMember, group: Group, pods: readonly Pod[]): PodMember {
   const pod = pods.find(({ metadata }) => metadata.uid === member.uid)
   if (!pod || !group.pods) return member

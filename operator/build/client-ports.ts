@@ -1,5 +1,5 @@
-// The ports of a client's endpoints in its pod, where its sidecar opens them to other
-// pods (clients/sidecar/network/ports.ts).
+// Lists the container ports of a client's endpoints. The client's sidecar opens these ports to other pods
+// (clients/sidecar/network/ports.ts).
 import { endpointPorts, metricsEndpoint } from '../../clients/presets/endpoints.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import type { BuildInput, Group } from './input.ts'

@@ -1,5 +1,7 @@
 // Builds the ConfigMaps and Secrets: one of each for the testnet, and one of each for every revision of a group. The
-// keys of their data are file names.
+// keys of their data are file names. A *revision* is one version of a group's settings (revision.ts). A node's
+// configuration is split into *layers*: what the testnet shares, what the group shares, the node's own settings, and
+// its keys.
 
 import { z } from 'zod'
 import { type Genesis, genesisSchema } from '../../api/configs/node-config.ts'

@@ -69,6 +69,7 @@ interface UrlFacts {
 export const serviceUrls = (input: Input, group: Group, facts: UrlFacts = {}): Endpoints =>
   knownUrlsAt(`${groupObject(input.expanded.name, group.name)}.${input.namespace}.svc`, input, group, facts)
 
+/** Returns the URLs at this host, for only those endpoints that the group's program is known to serve. */
 function knownUrlsAt(host: string, input: Input, group: Group, { password, parameters }: UrlFacts): Endpoints {
   const urls = urlsAt(host, input, group, password)
   const known = knownEndpoints(input.spec, group.spec, parameters)
@@ -147,7 +148,8 @@ export const exposeService = (
   },
 })
 
-function routed({ spec, expanded }: Input, group: Group, hosts: Readonly<Record<string, string>>) {
+/** Returns the Service and the port to which each host is routed. `hosts` maps endpoint names to host names. */
+function routeTargets({ spec, expanded }: Input, group: Group, hosts: Readonly<Record<string, string>>) {
   const endpoints = exposedEndpoints(spec, group.spec)
   const service = groupObject(expanded.name, group.name)
   return Object.entries(hosts).map(([name, host]) => {
@@ -164,7 +166,7 @@ export function exposeIngress(input: Input, group: Group, ingress: NonNullable<E
     spec: {
       ...(className && { ingressClassName: className }),
       ...(tlsSecretName && { tls: [{ hosts: Object.values(hosts), secretName: tlsSecretName }] }),
-      rules: routed(input, group, hosts).map(({ host, service: name, port: number }) => ({
+      rules: routeTargets(input, group, hosts).map(({ host, service: name, port: number }) => ({
         host,
         http: { paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name, port: { number } } } }] },
       })),
@@ -178,7 +180,7 @@ export const exposeRoutes = (
   group: Group,
   { hosts, parentRefs, annotations }: NonNullable<Expose['httpRoute']>,
 ): HttpRoute[] =>
-  routed(input, group, hosts).map(({ name, host, service, port }) => ({
+  routeTargets(input, group, hosts).map(({ name, host, service, port }) => ({
     metadata: metadataOf(input, group, annotations, `${service}.${name}`),
     spec: { parentRefs, hostnames: [host], rules: [{ backendRefs: [{ name: service, port }] }] },
   }))

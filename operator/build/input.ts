@@ -1,4 +1,4 @@
-// What the objects of a testnet are built from.
+// The input from which the other files of this folder build the Kubernetes objects of a testnet.
 import { SERVICE_ROLE } from '../../api/testnet/roles.ts'
 import type { UsedProcess } from '../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'

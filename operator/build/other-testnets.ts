@@ -28,7 +28,10 @@ export function relaysOfGroup({ spec, others }: BuildInput, group: string): Test
     : undefined
 }
 
-/** Returns a message for each Testnet that cannot be used because it only selects its pods, whose addresses change. */
+/**
+ * Returns a message for each Testnet in `all` that a program or bridge command of `testnet` would connect to, but that
+ * only selects existing pods. Such a Testnet cannot be used, because the addresses of its pods change.
+ */
 export function whyNotWithSelected(testnet: Testnet, all: readonly Testnet[]): string[] {
   const ofCommands = (testnet.spec.bridges ?? []).flatMap(({ send, from, to }) =>
     send ? [testnet.metadata.name, from, to] : [],

@@ -58,6 +58,7 @@ export function withContents(base: PodSpec, { spec, settings }: BuildInput, grou
     volumeMounts: [...(node.volumeMounts ?? []), ...mounts],
     securityContext: { ...node.securityContext, readOnlyRootFilesystem },
   } as Required<Pick<Container, 'env' | 'volumeMounts' | 'securityContext'>>
+  // Each of these containers runs a *keeper*, a small program through which the sidecar starts the process there.
   const keepers = (group.spec.client?.exec?.processes ?? []).flatMap(({ name, image }): Container[] =>
     image === undefined
       ? []

@@ -41,9 +41,9 @@ function settingsRevision(spec: Testnet['spec'], group: ProcessGroup): string {
   const { generator: _generator, ...sent } = load ?? {}
   return digest({
     network: { ...rest, regions: regions.map(({ name }) => name) },
-    defaults: ofProcess(defaults),
-    group: ofProcess(group),
-    overrides: group.overrides.map(({ index, ...settings }) => ({ index, ...ofProcess(settings) })),
+    defaults: processSettings(defaults),
+    group: processSettings(group),
+    overrides: group.overrides.map(({ index, ...settings }) => ({ index, ...processSettings(settings) })),
     ...((group.role === 'load' || runsClients({ chain })) && { load: load && sent }),
     ...(group.identities && { identities: group.identities }),
     ...(hasNat && { reachable: group.reachable ?? true }),
@@ -61,7 +61,8 @@ export const revisionObject = (testnet: string, spec: Testnet['spec'], group: Pr
   `${groupObject(testnet, group.name)}.${groupRevision(spec, group).slice(0, 10)}`
 
 type Settings = Pick<TestnetGroup, 'region' | 'logLevel' | 'websocket' | 'network'>
-const ofProcess = ({ region, logLevel, websocket, network }: Partial<Settings>) => ({
+/** Picks the settings that a node reads only when its process starts. */
+const processSettings = ({ region, logLevel, websocket, network }: Partial<Settings>) => ({
   region,
   logLevel,
   websocket,

@@ -87,13 +87,14 @@ export function statefulSet(input: BuildInput, group: Group): StatefulSet {
       revisionHistoryLimit: 3,
       selector: { matchLabels: groupSelector(expanded.name, group.name) },
       updateStrategy: { type: 'RollingUpdate', rollingUpdate: { partition: 0 } },
-      ...claims(workload, spec.suspend),
+      ...volumeClaimFields(workload, spec.suspend),
       template,
     },
   }
 }
 
-function claims(
+/** Returns the fields that give each pod a persistent volume, or no fields if the group has no `storage`. */
+function volumeClaimFields(
   { storage }: PodWorkload,
   suspend: boolean,
 ): Pick<Spec, 'persistentVolumeClaimRetentionPolicy' | 'volumeClaimTemplates'> {
@@ -117,6 +118,7 @@ function claims(
   }
 }
 
+/** Returns the spec of a node's pod, without the user's own variables, volumes and further containers. */
 function podSpec(input: BuildInput, group: Group, workload: PodWorkload, pod: PodOptions): BasePodSpec {
   const { spec, expanded, settings, owner } = input
   const { nodes } = settings
@@ -126,7 +128,7 @@ function podSpec(input: BuildInput, group: Group, workload: PodWorkload, pod: Po
   const program = group.spec.service ? SERVICE_PROGRAM : spec
   const client = group.spec.service || runsClients(spec) ? sidecar(program, settings, scripts) : undefined
   const initContainers = client ? [client.installer] : []
-  const node = container(workload, nodes.imagePullPolicy, clientPortsOf(spec, group.spec), client?.container)
+  const node = nodeContainer(workload, nodes.imagePullPolicy, clientPortsOf(spec, group.spec), client?.container)
   const supervisor = supervisorEnvironment({ port: SUPERVISOR_PORT, stopTimeoutMs: longestStopMs(group) })
   node.env.push(...Object.entries(supervisor).map(([name, value]) => ({ name, value })))
   for (const mountPath of new Set(group.spec.client?.dataPaths))
@@ -193,7 +195,8 @@ function asObserver(
   return { ...pod, containers: [observer], volumes: volumes.filter(({ name }) => name === ADMIN_VOLUME) }
 }
 
-function container(
+/** Returns the container of a node. `client` has the sidecar's fields, and is absent for the built-in node. */
+function nodeContainer(
   { image, resources }: PodWorkload,
   imagePullPolicy: string,
   ofClient: PodClientPorts,

@@ -90,6 +90,7 @@ export class ChaosController {
     })
   }
 
+  /** Collects the cached objects that concern the experiments on one testnet. */
   #observe(namespace: string, name: string): ChaosWorld {
     const { stores, testnetStores } = this.#parts
     return observeChaos(
@@ -104,6 +105,7 @@ export class ChaosController {
     )
   }
 
+  /** Plans the writes for the observed objects and makes them. It then cleans up after the runs that have ended. */
   async #reconcile(key: string, world: ChaosWorld, signal: AbortSignal): Promise<ReconcileResult> {
     const { runner, limits } = this.#parts
     const policySince = await this.#policySince(world, signal)
@@ -119,7 +121,10 @@ export class ChaosController {
     return after.length > 0 ? { requeueAfterMs: Math.min(...after) } : {}
   }
 
-  /** Returns the experiment that runs on the testnet, or `unknown` until the experiments have been listed. */
+  /**
+   * Returns the experiment that runs on the testnet, or `unknown` until the experiments have been listed. That
+   * experiment *holds* the testnet: changes to the testnet's spec wait until the run is over.
+   */
   experimentOn(key: string): ExperimentHold | 'unknown' | undefined {
     const isListed = this.#parts.stores.hasListed(nameOf(key).namespace ?? '')
     return isListed || performance.now() - this.#startedAt > LISTED_WITHIN_MS ? this.#runningOn(key) : 'unknown'

@@ -23,9 +23,13 @@ export function statusOf(
   const { metadata, status = {} } = experiment
   const generation = metadata.generation ?? 0
   const message = nextStatus.message && conditionMessage(nextStatus.message)
-  const cut: OperatorStatus = { ...nextStatus, plan: keptPlan(nextStatus), ...(message !== undefined && { message }) }
-  const conditions = conditionsOf(status, cut, experimentProgress(experiment, cut), generation, now)
-  const after: ExperimentStatus = { observedGeneration: generation, conditions, ...withoutUndefined(cut) }
+  const toStore: OperatorStatus = {
+    ...nextStatus,
+    plan: keptPlan(nextStatus),
+    ...(message !== undefined && { message }),
+  }
+  const conditions = conditionsOf(status, toStore, experimentProgress(experiment, toStore), generation, now)
+  const after: ExperimentStatus = { observedGeneration: generation, conditions, ...withoutUndefined(toStore) }
   const { observedGeneration, conditions: before } = status
   const stored = withoutUndefined(storedStatus(experiment))
   return digest(after) === digest({ observedGeneration, conditions: before, ...stored }) ? undefined : after
@@ -44,6 +48,7 @@ function keptPlan(nextStatus: OperatorStatus): OperatorStatus['plan'] {
 const withoutUndefined = (nextStatus: OperatorStatus): OperatorStatus =>
   Object.fromEntries(Object.entries(nextStatus).filter(([, value]) => value !== undefined)) as OperatorStatus
 
+/** Returns the experiment's conditions for `nextStatus`. The stored `status` supplies their transition times. */
 function conditionsOf(
   status: ExperimentStatus,
   nextStatus: OperatorStatus,
@@ -83,9 +88,10 @@ function conditionsOf(
 export function noticesOf({ status: before = {} }: StoredExperiment, after: ExperimentStatus | undefined): Notice[] {
   if (!after) return []
   const note = after.message ?? ''
-  const of = (status: ExperimentStatus, type: string) => status.conditions?.find(condition => condition.type === type)
-  const complete = of(after, 'Complete')
-  if (complete?.status === 'True' && of(before, 'Complete')?.status !== 'True') {
+  const conditionIn = (status: ExperimentStatus, type: string) =>
+    status.conditions?.find(condition => condition.type === type)
+  const complete = conditionIn(after, 'Complete')
+  if (complete?.status === 'True' && conditionIn(before, 'Complete')?.status !== 'True') {
     const type = after.phase === 'Passed' || after.phase === 'Aborted' ? 'Normal' : 'Warning'
     return [{ type, reason: after.reason || after.phase || 'Complete', note }]
   }

@@ -1,4 +1,5 @@
-// The thread of lost-run.ts. It gets a compressed journal, and answers with the final status of that run.
+// The worker thread in which lost-run.ts judges a run that no runner could finish. It gets the compressed journal, and
+// answers with the final status of that run.
 
 import { parentPort, workerData } from 'node:worker_threads'
 import { createGunzip } from 'node:zlib'

@@ -1,4 +1,5 @@
-// Collects a `ChaosWorld` from the informer stores and the recent writes of this process. It sends no requests.
+// Collects a `ChaosWorld`, which is all that the planner needs to know about the experiments on one testnet. It reads
+// the informer stores and the recent writes of this process, and sends no requests.
 
 import { experimentStatusSchema } from '../../api/cluster/status.ts'
 import { BY_TESTNET, type InformerSet } from '../runtime/informers/informer-set.ts'

@@ -1,4 +1,6 @@
-// Plans the writes for the experiments of a testnet. Pure: the same world gives the same plan.
+// Plans the writes to the API server for the experiments of a testnet. The *world* is the observed state of the
+// cluster. A *series* is an experiment that creates other experiments as its runs. Pure: the same world gives the same
+// plan.
 import { isSeries } from '../../chaos/experiment/schema.ts'
 import type { OperatorConfig } from '../config.ts'
 import { chartLimitsSchema } from '../limits.ts'
@@ -29,7 +31,7 @@ export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: S
   // The holder is the experiment that occupies the testnet: the one that runs, or else the oldest that waits.
   const { linked = [] } = world
   let holder = [...inOrder, ...linked.flatMap(other => other.experiments)].find(isRunning)?.metadata.name
-  const leaving = [world, ...linked].map(each => leftover(each, now)).find(Boolean)
+  const leaving = [world, ...linked].map(each => deletedButRunning(each, now)).find(Boolean)
   const plans: ExperimentChanges[] = []
   const times: number[] = []
   for (const experiment of inOrder) {
@@ -51,7 +53,7 @@ export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: S
     // Most experiments are over, and their specs need no check.
     if (isOver(experiment)) return afterwards(experiment, world, now)
     const checked = checkStoredExperiment(experiment)
-    if (!checked.valid) return invalid(experiment, checked.problems, now)
+    if (!checked.valid) return decideUnreadable(experiment, checked.problems, now)
     const { valid } = checked
     const forbidden = whyNoCommands(valid, limits.experimentImages, world.policySince)
     // A runner that already exists may finish. But a status proves nothing about the author, so a forbidden experiment
@@ -66,12 +68,13 @@ export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: S
     }
     const waits = !valid.metadata.deletionTimestamp
     const aborted = isAborted(seriesOf(valid)?.series)
-    const decision = decideRun(valid, { world, runner, limits, now, aborted, busy: waits ? busy(valid) : undefined })
+    const decision = decideRun(valid, { world, runner, limits, now, aborted, busy: waits ? whyBusy(valid) : undefined })
     if (waits && !isOver({ status: decision.nextStatus })) holder ??= name
     return decision
   }
 
-  function busy({ metadata, spec }: ValidExperiment): { message: string; refuse: boolean } | undefined {
+  /** Returns why another experiment keeps this one from starting, and whether this one must end instead of waiting. */
+  function whyBusy({ metadata, spec }: ValidExperiment): { message: string; refuse: boolean } | undefined {
     if (holder !== undefined && holder !== metadata.name) {
       const refuse = spec.whenBusy === 'refuse'
       const fix = refuse ? ': create it again when that is over, or write `whenBusy: queue`' : ''
@@ -88,17 +91,15 @@ export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: S
 }
 
 /** Returns the name of a deleted experiment whose runner is still alive, and may still be lifting faults. */
-function leftover({ experiments, jobs, pods }: ChaosWorld, now: number): string | undefined {
+function deletedButRunning({ experiments, jobs, pods }: ChaosWorld, now: number): string | undefined {
   const uids = new Set(experiments.map(({ metadata }) => metadata.uid))
   const known = new Set(
     jobs
       .filter(({ metadata }) => metadata.ownerReferences?.some(({ uid }) => uids.has(uid)))
       .map(({ metadata }) => metadata.uid),
   )
-  const stranger = pods.find(
-    pod => isAlive(pod, now) && !pod.metadata.ownerReferences?.some(({ uid }) => known.has(uid)),
-  )
-  return stranger && (stranger.metadata.labels?.[EXPERIMENT_LABEL] ?? stranger.metadata.name)
+  const orphan = pods.find(pod => isAlive(pod, now) && !pod.metadata.ownerReferences?.some(({ uid }) => known.has(uid)))
+  return orphan && (orphan.metadata.labels?.[EXPERIMENT_LABEL] ?? orphan.metadata.name)
 }
 
 /**
@@ -109,7 +110,8 @@ function isAlive({ metadata, status }: Pod, now: number): boolean {
   return metadata.deletionTimestamp === undefined || now - Date.parse(metadata.deletionTimestamp) < GONE_WITHIN_MS
 }
 
-function invalid(experiment: StoredExperiment, problems: readonly string[], now: number): Decision {
+/** Decides about an experiment whose spec does not pass this operator's checks. */
+function decideUnreadable(experiment: StoredExperiment, problems: readonly string[], now: number): Decision {
   const nextStatus = storedStatus(experiment)
   // An experiment that is already running was valid for the operator that started it, so it may finish.
   if (isOver(experiment) || isRunning(experiment) || experiment.metadata.deletionTimestamp)

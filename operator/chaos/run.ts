@@ -139,6 +139,7 @@ function decideAbort(nextStatus: OperatorStatus, job: Job | undefined, now: numb
   return statusOnly(endedWithoutRunner(nextStatus, 'Aborted', 'RunnerLost', message, now))
 }
 
+/** Decides about a run that has not started: it is refused, waits for its turn or its testnet, or gets a runner. */
 function decideWaiting(experiment: ValidExperiment, { world, runner, limits, busy, now }: RunContext): Decision {
   const before = storedStatus(experiment)
   const standing = standingOfAll(experiment, world)
@@ -168,7 +169,7 @@ function decideWaiting(experiment: ValidExperiment, { world, runner, limits, bus
         experiment,
         plan,
         runner,
-        ...allowedOf(standing.testnet.spec, runner, limits),
+        ...allowedRunnerOptions(standing.testnet.spec, runner, limits),
         policySince: world.policySince,
         now,
       }),
@@ -184,12 +185,13 @@ const specOf = ({ storedTestnet }: ChaosWorld) => storedTestnet && checkStored(s
  * Returns the runner's options from the Testnet. If the Testnet has been changed to exceed the chart's limits since the
  * run began, the runner gets none of its pod options.
  */
-const allowedOf = (spec: ReturnType<typeof specOf>, runner: RunnerConfig, limits: ChartLimits) => ({
+const allowedRunnerOptions = (spec: ReturnType<typeof specOf>, runner: RunnerConfig, limits: ChartLimits) => ({
   pod: runnerPodOptions(spec && checkChartLimits(spec, limits).length === 0 ? spec : undefined, runner.pod),
   images: limits.experimentImages,
   groups: spec?.groups,
 })
 
+/** Keeps the run pending while its testnet is not ready, and ends it as inconclusive when the wait is too long. */
 function waitForTestnet(
   { spec }: ValidExperiment,
   before: OperatorStatus,
@@ -214,6 +216,10 @@ function waitForTestnet(
   return { ...statusOnly({ ...pending(before, reason, message), waitingSince }), requeueAfterMs: leftMs + 1 }
 }
 
+/**
+ * Decides about a run that has started. It creates a missing Job, replaces a runner that has died, and ends the run as
+ * inconclusive if the deadline passes or the Job ends without a verdict.
+ */
 function decideRunning(
   experiment: ValidExperiment,
   plan: NonNullable<OperatorStatus['plan']>,
@@ -241,7 +247,7 @@ function decideRunning(
         experiment,
         plan,
         runner,
-        ...allowedOf(spec, runner, limits),
+        ...allowedRunnerOptions(spec, runner, limits),
         policySince: world.policySince,
         now,
       }),

@@ -17,7 +17,7 @@ import { documentOf, experiments, type StoredExperiment, type ValidExperiment } 
 
 type Runs = NonNullable<ExperimentStatus['runs']>
 
-const none: Runs = { made: 0, passed: 0, failed: 0, inconclusive: 0, aborted: 0, counted: [] }
+const noRuns: Runs = { made: 0, passed: 0, failed: 0, inconclusive: 0, aborted: 0, counted: [] }
 const countOf = { Passed: 'passed', Failed: 'failed', Inconclusive: 'inconclusive', Aborted: 'aborted' } as const
 const MAX_SEED_CHARS = 128
 const SUSPENDED = 'no run starts while `spec.suspend` is true'
@@ -40,7 +40,7 @@ export function decideSeries(
   const keep = Math.max(spec.keep, combinations)
   const newestFirst = [...runs].sort((a, b) => numberOf(series, b) - numberOf(series, a))
   const active = newestFirst.find(run => !isOver(run))
-  const counts = { ...counted(nextStatus.runs ?? none, series, newestFirst), schedule: scheduleOf(series, now) }
+  const counts = { ...counted(nextStatus.runs ?? noRuns, series, newestFirst), schedule: scheduleOf(series, now) }
   const settled: OperatorStatus = { ...nextStatus, runs: counts }
   // A run may be deleted only when the stored status has counted it.
   const old = newestFirst.filter(run => isOver(run) && nextStatus.runs?.counted.includes(run.metadata.name)).slice(keep)
@@ -54,8 +54,8 @@ export function decideSeries(
   const total = rounds * combinations
   const isLast = counts.made >= total
   // The series ends only after its oldest runs are deleted, because afterwards it is no longer reconciled.
-  const tidy = newestFirst.filter(isOver).length <= keep
-  if (isLast && !active && tidy) return { nextStatus: sumUp(settled, counts, now), create: [], remove }
+  const isPruned = newestFirst.filter(isOver).length <= keep
+  if (isLast && !active && isPruned) return { nextStatus: finalStatus(settled, counts, now), create: [], remove }
   const due = dueOf(series, counts, newestFirst[0], now)
   const next = counts.schedule && !isLast ? nextTime(counts.schedule.cron, counts.schedule.timeZone, now) : undefined
   const requeueAfterMs = next === undefined ? undefined : next - now + 1
@@ -64,8 +64,8 @@ export function decideSeries(
   const make = due !== undefined && !active && !isLast
   const progressed: Runs = {
     ...counts,
-    ...(skip && { lastTime: stamp(due) }),
-    nextTime: next === undefined ? undefined : stamp(next),
+    ...(skip && { lastTime: isoTime(due) }),
+    nextTime: next === undefined ? undefined : isoTime(next),
   }
   const progress = { ...settled, runs: progressed }
   if (active) {
@@ -93,7 +93,7 @@ export function decideSeries(
   }
   if (spec.suspend)
     return { nextStatus: pending(progress, 'Suspended', `${SUSPENDED}; ${summary(counts)}`), create: [], remove }
-  const when = next === undefined ? '' : `next run at ${stamp(next)}; `
+  const when = next === undefined ? '' : `next run at ${isoTime(next)}; `
   return { nextStatus: pending(progress, 'Scheduled', `${when}${summary(counts)}`), create: [], remove, requeueAfterMs }
 }
 
@@ -122,7 +122,7 @@ function scheduleOf({ metadata, spec, status }: ValidExperiment, now: number): R
   const before = status?.runs?.schedule
   if (before?.cron === cron && before.timeZone === timeZone) return before
   const created = metadata.generation === 1 ? Date.parse(metadata.creationTimestamp ?? '') : Number.NaN
-  return { cron, timeZone, since: stamp(created || now) }
+  return { cron, timeZone, since: isoTime(created || now) }
 }
 
 /** Returns the counts, including the runs that have ended since `before` was stored. */
@@ -139,7 +139,7 @@ function counted(before: Runs, series: StoredExperiment, newestFirst: readonly S
     ...counts,
     made: Math.max(before.made, newest ? numberOf(series, newest) : 0),
     counted: over.map(({ metadata }) => metadata.name).slice(0, 101),
-    ...(since > 0 && { lastTime: stamp(since) }),
+    ...(since > 0 && { lastTime: isoTime(since) }),
   }
 }
 
@@ -181,6 +181,7 @@ function runOf(series: ValidExperiment, number: number): WantedObject {
   return { resource: experiments, object }
 }
 
+/** Returns the seed of one round of the series. A seed that would become too long is replaced by its digest. */
 function seedOf(seed: string, number: number): string {
   const text = `${seed}/${number}`
   return text.length <= MAX_SEED_CHARS ? text : `${digest(seed)}/${number}`
@@ -189,7 +190,8 @@ function seedOf(seed: string, number: number): string {
 const numberOf = ({ metadata: series }: StoredExperiment, { metadata: run }: StoredExperiment): number =>
   runNumber(series.name, run.name)
 
-function sumUp(nextStatus: OperatorStatus, counts: Runs, now: number): OperatorStatus {
+/** Returns the status of a series that has ended. It fails if any run failed, and passes only if all runs passed. */
+function finalStatus(nextStatus: OperatorStatus, counts: Runs, now: number): OperatorStatus {
   if (counts.failed > 0) return ended(nextStatus, 'Failed', 'RunsFailed', summary(counts), now)
   return counts.passed === counts.made
     ? ended(nextStatus, 'Passed', 'AllPassed', summary(counts), now)
@@ -202,4 +204,4 @@ function summary({ made, passed, failed, inconclusive, aborted }: Runs): string 
   return [`${passed} of ${plural(made, 'run')} passed`, ...others.map(([how, count]) => `${count} ${how}`)].join(', ')
 }
 
-const stamp = (at: number): string => new Date(at).toISOString()
+const isoTime = (at: number): string => new Date(at).toISOString()

@@ -157,6 +157,7 @@ export function planOf(
   }
 }
 
+/** Returns the testnet's *pace*: the block interval, calendar and other facts from which a run's length follows. */
 const paceOf = (testnet: ValidTestnet) => ({
   ...chainPromises(testnet),
   blockIntervalMs: blockIntervalOf(testnet.spec),
@@ -165,12 +166,14 @@ const paceOf = (testnet: ValidTestnet) => ({
   calendar: resolveCalendar(calendarOf(testnet.spec)),
 })
 
+/** Returns the pace with the longest block interval that the run must expect. */
 function slowestPaceOf(testnet: ValidTestnet, { steadyState }: Experiment) {
   const pace = paceOf(testnet)
   const interval = { ...pace, blockIntervalFrom: blockIntervalSource(testnet) }
   return { ...pace, blockIntervalMs: longestIntervalMs(interval, steadyState.withinMs) }
 }
 
+/** Returns the plan for one testnet of the run. `values` is the experiment as it was resolved for that testnet. */
 function planOn(
   experiment: ValidExperiment,
   values: Experiment,
@@ -270,6 +273,7 @@ export function standingOfAll(
 const provisionedAt = ({ status }: ValidTestnet): number =>
   Date.parse(status?.conditions?.find(({ type }) => type === 'Provisioned')?.lastTransitionTime ?? '') || 0
 
+/** Returns whether one testnet is ready for the experiment, and otherwise what the experiment waits for. */
 function standingOf(spec: ValidExperiment['spec'], stored: StoredTestnet | undefined): TestnetStanding {
   const { testnet: name, testnetVersion, steadyState } = spec
   if (!stored) return { is: 'absent', message: `there is no Testnet ${name} in this namespace` }

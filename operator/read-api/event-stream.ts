@@ -1,5 +1,6 @@
-// GET .../events: the stream of one client. A client that reads too slowly is disconnected, and gets the full state
-// when it connects again.
+// Serves GET .../events of the operator's read API to one client, as server-sent events. A *view* is the state of a
+// testnet or a node as that API shows it. A client that reads too slowly is disconnected, and gets the full state when
+// it connects again.
 import type { Response } from 'express'
 import type { NodeWatcher } from '../../chaos/target/node-watcher.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
@@ -29,7 +30,7 @@ export interface StreamParts {
  */
 export function stream(
   response: Response,
-  of: TestnetName,
+  testnet: TestnetName,
   nodes: readonly string[],
   { views, source, watcher, heartbeatMs }: StreamParts,
 ): boolean {
@@ -42,16 +43,16 @@ export function stream(
   // The headers are sent with the first frame, because the request may still be refused until then.
   const first: Buffer[] = []
   let open = false
-  const stopViews = views.listen(of, {
+  const stopViews = views.listen(testnet, {
     frames: bytes => (open ? send(bytes) : void first.push(bytes)),
     gone: () => {
-      send(eventFrame('deleted', JSON.stringify(of)))
+      send(eventFrame('deleted', JSON.stringify(testnet)))
       response.end()
     },
   })
   if (!stopViews) return false
-  const urlOf = (node: string): string => source.nodes(of)?.find(({ name }) => name === node)?.url ?? ''
-  const stopEvents = watcher.listen(`${of.namespace}/${of.name}`, nodes, urlOf, (node, event) =>
+  const urlOf = (node: string): string => source.nodes(testnet)?.find(({ name }) => name === node)?.url ?? ''
+  const stopEvents = watcher.listen(`${testnet.namespace}/${testnet.name}`, nodes, urlOf, (node, event) =>
     send(eventFrame('node', JSON.stringify({ ...event, node }))),
   )
   if (!stopEvents) {

@@ -1,4 +1,5 @@
-// Server-sent events with a testnet's views: the full state for a new client, then only changes. Pure.
+// Encodes the server-sent events of the operator's read API: the full state for a new client, then only changes. A
+// *view* is the state of a testnet or a node as that API shows it. Pure.
 import type { NodeView, TestnetView } from '../../api/cluster/read-api.ts'
 
 /** Encodes one server-sent event. All clients share the bytes. */

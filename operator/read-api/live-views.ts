@@ -1,5 +1,5 @@
-// Sends the changing views of testnets to listeners. The views of a testnet are made once for all its listeners, at
-// most every MIN_INTERVAL_MS.
+// Sends the changing views of testnets to the event streams of the read API. A *view* is the state of a testnet or a
+// node as that API shows it. The views of a testnet are made once for all its listeners, at most every MIN_INTERVAL_MS.
 import { changesFrame, pictureFrame, type SentViews, viewsOf } from './frames.ts'
 import type { ReadSource, TestnetName } from './source.ts'
 
@@ -12,10 +12,12 @@ export interface ViewListener {
   gone(): void
 }
 
+/** The listeners of one testnet, and what they were last sent. */
 interface Topic {
-  readonly of: TestnetName
+  readonly name: TestnetName
   readonly listeners: Set<ViewListener>
   sent: SentViews
+  /** The encoded full state for new listeners. It is cached until the state changes. */
   picture: Buffer | undefined
   timer: NodeJS.Timeout | undefined
   unsubscribe: () => void
@@ -32,9 +34,9 @@ export class LiveViews {
   }
 
   /** Adds a listener, and returns the function that removes it. Returns undefined if there is no such testnet. */
-  listen(of: TestnetName, listener: ViewListener): (() => void) | undefined {
-    const key = `${of.namespace}/${of.name}`
-    const topic = this.#topics.get(key) ?? this.#open(of, key)
+  listen(name: TestnetName, listener: ViewListener): (() => void) | undefined {
+    const key = `${name.namespace}/${name.name}`
+    const topic = this.#topics.get(key) ?? this.#open(name, key)
     if (!topic) return undefined
     topic.picture ??= pictureFrame(topic.sent)
     listener.frames(topic.picture)
@@ -45,19 +47,20 @@ export class LiveViews {
     }
   }
 
-  #open(of: TestnetName, key: string): Topic | undefined {
-    const sent = this.#read(of)
+  /** Subscribes to the changes of a testnet. Returns undefined if there is no such testnet. */
+  #open(name: TestnetName, key: string): Topic | undefined {
+    const sent = this.#read(name)
     if (!sent) return undefined
     const topic: Topic = {
-      of,
+      name,
       listeners: new Set(),
       sent,
       picture: undefined,
       timer: undefined,
       unsubscribe: () => {},
     }
-    topic.unsubscribe = this.#source.subscribe(of, () => {
-      topic.timer ??= setTimeout(() => this.#turn(key, topic), this.#minIntervalMs)
+    topic.unsubscribe = this.#source.subscribe(name, () => {
+      topic.timer ??= setTimeout(() => this.#sendChanges(key, topic), this.#minIntervalMs)
     })
     this.#topics.set(key, topic)
     return topic
@@ -69,9 +72,10 @@ export class LiveViews {
     if (this.#topics.get(key) === topic) this.#topics.delete(key)
   }
 
-  #turn(key: string, topic: Topic): void {
+  /** Sends the listeners what has changed since the last call, or tells them that the testnet was deleted. */
+  #sendChanges(key: string, topic: Topic): void {
     topic.timer = undefined
-    const now = this.#read(topic.of)
+    const now = this.#read(topic.name)
     if (!now) {
       this.#close(key, topic)
       for (const listener of [...topic.listeners]) listener.gone()
@@ -84,8 +88,8 @@ export class LiveViews {
     for (const listener of [...topic.listeners]) listener.frames(bytes)
   }
 
-  #read(of: TestnetName): SentViews | undefined {
-    const testnet = this.#source.testnet(of)
-    return testnet && viewsOf(testnet, this.#source.nodes(of) ?? [])
+  #read(name: TestnetName): SentViews | undefined {
+    const testnet = this.#source.testnet(name)
+    return testnet && viewsOf(testnet, this.#source.nodes(name) ?? [])
   }
 }

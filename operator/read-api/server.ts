@@ -93,31 +93,31 @@ function readApi({
   })
   app.get(routes.testnet, (request, response) => {
     onlyQuery(request)
-    response.json(found(source.testnet(testnetName(request)), request))
+    response.json(orNotFound(source.testnet(testnetName(request)), request))
   })
   app.get(routes.nodes, (request, response) => {
     onlyQuery(request)
-    response.json(found(source.nodes(testnetName(request)), request))
+    response.json(orNotFound(source.nodes(testnetName(request)), request))
   })
   app.get(routes.heads, (request, response) => {
     onlyQuery(request)
-    response.json(found(source.heads(testnetName(request)), request))
+    response.json(orNotFound(source.heads(testnetName(request)), request))
   })
   app.get(routes.peers, async (request, response) => {
     onlyQuery(request)
-    const node = nodeOf(found(source.nodes(testnetName(request)), request), parameter(request, 'node'))
+    const node = nodeOf(orNotFound(source.nodes(testnetName(request)), request), parameter(request, 'node'))
     const ended = new AbortController()
     response.once('close', () => ended.abort())
     response.json(await peersOf(node, ended.signal))
   })
   app.get(routes.events, (request, response) => {
     onlyQuery(request, 'node')
-    const of = testnetName(request)
-    const chosen = chosenNodes(request, found(source.nodes(of), request))
+    const testnet = testnetName(request)
+    const chosen = chosenNodes(request, orNotFound(source.nodes(testnet), request))
     if (request.method === 'HEAD') return void response.type('text/event-stream').end()
     if (readers >= MAX_READERS)
       throw new HttpError('busy', `${readers} streams are open, which is the limit; close one, or request the lists`)
-    if (!stream(response, of, chosen, { views, source, watcher, heartbeatMs })) throw notThere(of)
+    if (!stream(response, testnet, chosen, { views, source, watcher, heartbeatMs })) throw testnetNotFound(testnet)
     readers++
     response.once('close', () => {
       readers--
@@ -171,12 +171,12 @@ function nodeOf(nodes: readonly NodeView[], name: string): NodeView {
   throw new HttpError('not-found', `there is no node ${name.slice(0, MAX_NAME_CHARS)}; see the list of nodes`)
 }
 
-function found<T>(value: T | undefined, request: Request): T {
-  if (value === undefined) throw notThere(testnetName(request))
+function orNotFound<T>(value: T | undefined, request: Request): T {
+  if (value === undefined) throw testnetNotFound(testnetName(request))
   return value
 }
 
-const notThere = ({ namespace, name }: TestnetName) =>
+const testnetNotFound = ({ namespace, name }: TestnetName) =>
   new HttpError('not-found', `there is no testnet ${name} in namespace ${namespace}; see ${routes.testnets}`)
 
 const testnetName = (request: Request): TestnetName => ({
@@ -184,6 +184,7 @@ const testnetName = (request: Request): TestnetName => ({
   name: parameter(request, 'name'),
 })
 
+/** Returns a parameter of the request's path. @throws HttpError unless the value is a DNS label. */
 function parameter(request: Request, field: string): string {
   const value = request.params[field]
   if (typeof value === 'string' && value.length <= MAX_NAME_CHARS && /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(value))

@@ -1,4 +1,6 @@
-// Decides who may read and write results. The API server decides both, by the rules of the namespace (ADR 30).
+// Decides who may read and write the store of results, in which runs keep their reports (ADR 30). A writer needs a
+// token that the API server confirms. A reader needs the key that the store publishes in a ConfigMap of the namespace.
+// So the namespace's own access rules decide both.
 
 import { randomBytes } from 'node:crypto'
 import { isSameSecret } from '../../foundation/secrets/same-secret.ts'

@@ -1,4 +1,4 @@
-// Where the store keeps its bytes: a folder or a bucket.
+// The interface through which the store of results keeps its files, in a folder or in an S3 bucket.
 
 interface StoredBlob {
   /** The key consists of names of safe characters, separated by slashes. */

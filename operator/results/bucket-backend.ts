@@ -1,4 +1,5 @@
-// Keeps blobs in a bucket, with four requests of the S3 API: ListObjectsV2, PutObject, GetObject and DeleteObject.
+// Keeps the files of the store of results in a bucket, with four requests of the S3 API: ListObjectsV2, PutObject,
+// GetObject and DeleteObject.
 
 import { AwsV4Signer } from 'aws4fetch'
 import { boundedText } from '../../foundation/net/bounded-text.ts'
@@ -30,6 +31,7 @@ interface BucketRequest {
 export function bucketBackend({ url, prefix, ...credentials }: BucketAccess): ResultBackend {
   const bucket = url.replace(/\/+$/, '')
   const cache = new Map<string, ArrayBuffer>()
+  /** Sends a signed request. Returns undefined if the key does not exist, and throws for any other failure. */
   async function send(method: string, path: string, { body, headers, withinMs }: BucketRequest = {}) {
     const signed = await new AwsV4Signer({ ...credentials, service: 's3', method, url: bucket + path, cache }).sign()
     const answer = await fetch(signed.url, {

@@ -1,4 +1,5 @@
-// Keeps blobs as files.
+// Keeps the blobs of the store of results as files. An upload is written as a *draft* in a separate folder, and is
+// renamed into place when it is complete.
 
 import { randomUUID } from 'node:crypto'
 import { createWriteStream } from 'node:fs'

@@ -1,4 +1,5 @@
-// What the store of results and its clients agree on (README.md). Pure.
+// The names, paths and schemas that the store of results and its clients share (README.md). The store keeps the record,
+// the report and the logs of each run in a cluster. Together they are one *result*. Pure.
 
 import { z } from 'zod'
 import { experimentStatusSchema } from '../../api/cluster/status.ts'

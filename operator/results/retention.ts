@@ -1,4 +1,5 @@
-// Decides which results the store deletes. Pure.
+// Decides which results the store of results deletes to stay within its limits. A *result* is the record, the report
+// and the logs of one run. Pure.
 
 import type { ExperimentPhase } from '../../api/cluster/status.ts'
 

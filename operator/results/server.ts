@@ -1,4 +1,5 @@
-// The HTTP API of the store of results (README.md), and its housekeeping.
+// The HTTP API of the store of results (README.md), which keeps the record, the report and the logs of each run in a
+// cluster. It also deletes old results and replaces the keys of readers at intervals.
 
 import type { IncomingMessage } from 'node:http'
 import { Readable } from 'node:stream'
@@ -69,13 +70,14 @@ export async function serveResults({ config, backend, api, log, signal }: Result
       if (!isNotFound(error)) log.warn('the key of readers was not written', { namespace, error: String(error) })
     })
 
-  async function keepHouse(): Promise<void> {
+  async function pruneAndRotateKeys(): Promise<void> {
     await store.prune().catch(error => log.warn('old results could not be deleted', { error: String(error) }))
     const namespaces = store.namespaces().filter(isServed)
     access.rotateKeys(namespaces)
     await pLimit(PUBLISHED_AT_A_TIME).map(namespaces, publishKey)
   }
 
+  /** Accepts a token that was made for this result, or the namespace's key for a GET. @throws ResultStoreError 403 */
   async function authorize({ method, headers }: IncomingMessage, namespace: string, id: string | undefined) {
     if (!isServed(namespace)) throw new ResultStoreError(403, `it does not serve the namespace ${namespace}`)
     const token = /^Bearer (.+)$/.exec(headers.authorization ?? '')?.[1]
@@ -131,8 +133,8 @@ export async function serveResults({ config, backend, api, log, signal }: Result
   }
   answerErrors(app, { explain, errorBody: ({ message }) => ({ error: message }) })
 
-  await keepHouse()
-  const timer = setInterval(keepHouse, HOUSEKEEPING_MS)
+  await pruneAndRotateKeys()
+  const timer = setInterval(pruneAndRotateKeys, HOUSEKEEPING_MS)
   signal.addEventListener('abort', () => clearInterval(timer), { once: true })
   const server = await listen(app, { host: config.host, port: config.port, signal })
   server.listening.requestTimeout = UPLOAD_WITHIN_MS

@@ -1,5 +1,5 @@
-// The results of all namespaces: their blobs in a back end, and an index in memory. Only one process may use a
-// back end.
+// Keeps the results of all namespaces: their blobs in a back end, and an index in memory. A *result* is what one run
+// has left: a summary, and *parts*, which are the archives of its files. Only one process may use a back end.
 
 import { Readable } from 'node:stream'
 import pLimit from 'p-limit'
@@ -89,13 +89,13 @@ export class ResultStore {
   /** Returns the results of a namespace, the oldest first. */
   list(namespace: string): KeptResult[] {
     return [...this.#entries.values()]
-      .flatMap(entry => (entry.namespace === namespace && shown(entry)) || [])
+      .flatMap(entry => (entry.namespace === namespace && toKeptResult(entry)) || [])
       .sort((a, b) => (a.id < b.id ? -1 : 1))
   }
 
   find(namespace: string, id: string): KeptResult | undefined {
     const entry = this.#entries.get(`${namespace}/${id}`)
-    return entry && shown(entry)
+    return entry && toKeptResult(entry)
   }
 
   /** Creates the result, or replaces its summary. @throws ResultStoreError, the back end's error */
@@ -147,6 +147,7 @@ export class ResultStore {
     })
   }
 
+  /** Writes one blob, after making room for it. @throws ResultStoreError 507 if there is no room. */
   async #put(entry: Entry, name: string, body: AsyncIterable<Uint8Array>, bytes: number): Promise<void> {
     const full = (): Error =>
       new ResultStoreError(507, `there is no room for ${bytes} more bytes; raise results.size in the chart`)
@@ -188,6 +189,7 @@ export class ResultStore {
     entry.blobs.delete(name)
   }
 
+  /** Returns the index entry of a result, and creates an empty one if there is none. */
   #entry(namespace: string, id: string): Entry {
     const empty = { namespace, id, summary: undefined, blobs: new Map(), writtenAt: 0, uploads: new Set<Upload>() }
     return this.#entries.getOrInsert(`${namespace}/${id}`, empty)
@@ -208,7 +210,7 @@ const partOf = (name: string): string => name.slice(0, -ARCHIVE.length)
 const sizeOf = ({ blobs, uploads }: Entry): number =>
   [...blobs.values(), ...uploads.values().map(({ bytes }) => bytes)].reduce((a, b) => a + b, 0)
 const totalSizeOf = (entries: readonly Entry[]): number => entries.reduce((sum, entry) => sum + sizeOf(entry), 0)
-const shown = ({ id, summary, blobs }: Entry): KeptResult | undefined =>
+const toKeptResult = ({ id, summary, blobs }: Entry): KeptResult | undefined =>
   summary && { id, summary, parts: [...blobs.keys()].filter(name => name !== SUMMARY).map(partOf) }
 
 /** Yields the chunks, and throws when the signal aborts, also while the sender is silent. */

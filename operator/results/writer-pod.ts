@@ -1,4 +1,4 @@
-// What a pod needs to write one result. Pure.
+// The volumes and mounts that a pod needs to upload the files of one run to the store of results. Pure.
 import { resultAudience, resultsMounts } from './protocol.ts'
 
 /** The kubelet replaces the token before it expires. */

@@ -84,6 +84,7 @@ export class RunnerClaim {
     return await ifFound(api.get(resources.configMaps, name, signal))
   }
 
+  /** Writes the ConfigMap with this runner as its holder. It fails with a conflict if the known version is outdated. */
   async #put(signal: AbortSignal): Promise<void> {
     const { writer, object, holder } = this.#options
     const { metadata } = object

@@ -1,5 +1,5 @@
-// Reads the script of an experiment in a cluster. The user's program publishes the state of its script in an
-// annotation.
+// Reads the *script* of an experiment in a cluster. With a script, the user's program decides on the faults while the
+// run goes on. That program publishes the state of its script in an annotation, which the runner polls.
 import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
 import { SCRIPT_ANNOTATION, type ScriptState, scriptStateSchema } from '../../chaos/experiment/script.ts'
 import type { ScriptSource } from '../../chaos/runner/phases/script.ts'

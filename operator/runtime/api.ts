@@ -113,7 +113,7 @@ export class Api {
     }
     const { signal, deadlineMs } = stream
     const exchange: Exchange = { method: 'GET', path: collectionPath(kind, namespace), query, signal, deadlineMs }
-    await this.#counted(exchange, async answer => {
+    await this.#exchangeAndReport(exchange, async answer => {
       if (answer.status !== 200) throw errorOf(answer, await bodyOf(answer))
       stream.onOpen()
       for await (const line of linesOf(answer.chunks)) {
@@ -134,7 +134,7 @@ export class Api {
     request: Omit<Exchange, 'deadlineMs'> & { readonly deadlineMs?: number },
   ): Promise<Record<string, unknown>> {
     const exchange = { deadlineMs: REQUEST_TIMEOUT_MS, ...request }
-    return await this.#counted(exchange, async answer => {
+    return await this.#exchangeAndReport(exchange, async answer => {
       const body = await bodyOf(answer)
       if (answer.status < 200 || answer.status > 299) throw errorOf(answer, body)
       if (typeof body !== 'object' || body === null)
@@ -145,13 +145,14 @@ export class Api {
 
   /** Sends a request whose answer is plain text, such as a log. @throws as `send` */
   async text(request: Omit<Exchange, 'deadlineMs'>): Promise<string> {
-    return await this.#counted({ deadlineMs: REQUEST_TIMEOUT_MS, ...request }, async answer => {
+    return await this.#exchangeAndReport({ deadlineMs: REQUEST_TIMEOUT_MS, ...request }, async answer => {
       if (answer.status !== 200) throw errorOf(answer, await bodyOf(answer))
       return await answerText(answer)
     })
   }
 
-  async #counted<T>(exchange: Exchange, use: (answer: HttpAnswer) => Promise<T>): Promise<T> {
+  /** Sends the request, passes its answer to `use`, and reports its status code and duration to `onAnswer`. */
+  async #exchangeAndReport<T>(exchange: Exchange, use: (answer: HttpAnswer) => Promise<T>): Promise<T> {
     const started = performance.now()
     let code = '<error>'
     const count = () => {

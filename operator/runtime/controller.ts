@@ -53,20 +53,20 @@ export class Controller {
   /** Queues the key. It may be called before `run`, and has no effect after `run` has ended. */
   add(key: string): void {
     if (this.#queue.add(key, performance.now())) this.#options.metrics.queueAdds.inc({ name: this.name })
-    this.#turn()
+    this.#dispatch()
   }
 
   /** Adds the key after the delay, or earlier if an earlier call said so. */
   addAfter(key: string, delayMs: number): void {
     this.#queue.addAt(key, performance.now() + delayMs)
-    this.#turn()
+    this.#dispatch()
   }
 
   /** Processes keys until the signal aborts, then finishes those it has begun. */
   async run(signal: AbortSignal): Promise<void> {
     if (this.#signal) throw new Error(`controller ${this.name} is already running`)
     this.#signal = signal
-    this.#turn()
+    this.#dispatch()
     if (!signal.aborted) await new Promise(resolve => signal.addEventListener('abort', resolve, { once: true }))
     clearTimeout(this.#timer)
     while (this.#running.size > 0) await Promise.all(this.#running)
@@ -85,7 +85,8 @@ export class Controller {
     metrics.longestSeconds.set({ name: this.name }, Math.max(0, ...times))
   }
 
-  #turn(): void {
+  /** Queues the keys that are due, and starts a reconciliation for as many keys as there are free workers. */
+  #dispatch(): void {
     const { concurrency = DEFAULT_CONCURRENCY, isSmall = () => true, metrics } = this.#options
     if (!this.#signal || this.#signal.aborted) return
     const added = this.#queue.wake(performance.now())
@@ -97,17 +98,18 @@ export class Controller {
       metrics.queueSeconds.observe({ name: this.name }, taken.waitedMs / 1_000)
       const large = isSmall(taken.key) ? 0 : 1
       this.#large += large
-      const work = this.#work(taken.key, this.#signal).finally(() => {
+      const work = this.#reconcileKey(taken.key, this.#signal).finally(() => {
         this.#large -= large
         this.#running.delete(work)
-        this.#turn()
+        this.#dispatch()
       })
       this.#running.add(work)
     }
-    this.#arm()
+    this.#setTimer()
   }
 
-  #arm(): void {
+  /** Sets the timer for the next delayed key. */
+  #setTimer(): void {
     const due = this.#queue.nextDue ?? Number.POSITIVE_INFINITY
     if (due === this.#timerDue && this.#timer) return
     clearTimeout(this.#timer)
@@ -118,11 +120,12 @@ export class Controller {
     const inMs = Math.min(2 ** 31 - 1, Math.max(0, Math.ceil(due - performance.now())))
     this.#timer = setTimeout(() => {
       this.#timer = undefined
-      this.#turn()
+      this.#dispatch()
     }, inMs)
   }
 
-  async #work(key: string, signal: AbortSignal): Promise<void> {
+  /** Reconciles one key, schedules its requeue or retry, and updates the metrics. `signal` means a shutdown. */
+  async #reconcileKey(key: string, signal: AbortSignal): Promise<void> {
     const { metrics, reconcile, onError } = this.#options
     const controller = this.name
     const started = performance.now()

@@ -1,5 +1,5 @@
-// Decides which events are written: repeated ones become a series, and the number for each object is limited. Pure,
-// except for its own bounded table.
+// Decides which Kubernetes events are written. Repeats of an event are counted in one *series*, and a token bucket
+// limits the writes for each object. Pure, except for its own bounded tables.
 import { RecentMap } from '../../foundation/bounded-map.ts'
 
 export interface ObjectEvent {
@@ -25,6 +25,10 @@ export const REFILL_MS = 300_000
 /** A series is written again when it has grown by this factor, which keeps the writes few. */
 const GROWTH = 2
 
+/**
+ * `id` and `at` identify the series. `hold` means that the repeat is counted but not written yet, and `drop` means that
+ * the rate limit forbids the write.
+ */
 export type EventDecision =
   | { readonly kind: 'create'; readonly id: number; readonly at: number }
   | { readonly kind: 'update'; readonly id: number; readonly at: number; readonly count: number }
@@ -62,17 +66,18 @@ export class EventSeries {
       known.lastAt = now
       this.#series.set(key, known)
       if (known.count < known.writtenCount * GROWTH) return { kind: 'hold' }
-      if (!this.#spend(uid, now)) return { kind: 'drop' }
+      if (!this.#spendToken(uid, now)) return { kind: 'drop' }
       known.writtenCount = known.count
       return { kind: 'update', id: known.id, at: known.at, count: known.count }
     }
-    if (!this.#spend(uid, now)) return { kind: 'drop' }
+    if (!this.#spendToken(uid, now)) return { kind: 'drop' }
     const series: Series = { id: this.#next++, at: now, lastAt: now, count: 1, writtenCount: 1 }
     this.#series.set(key, series)
     return { kind: 'create', id: series.id, at: series.at }
   }
 
-  #spend(uid: string, now: number): boolean {
+  /** Takes one token from the object's bucket. Returns false if the bucket is empty. */
+  #spendToken(uid: string, now: number): boolean {
     const before = this.#tokens.get(uid) ?? { left: this.#burst, at: now }
     const left = Math.min(this.#burst, before.left + (now - before.at) / REFILL_MS)
     const spent = left >= 1

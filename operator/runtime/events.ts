@@ -49,9 +49,9 @@ export class EventRecorder {
     const { apiVersion, kind, metadata } = about
     const cut = clip(note)
     const now = Date.now()
-    const verdict = this.#series.take({ uid: metadata.uid ?? '', type, reason, note: cut }, now)
-    if (verdict.kind === 'hold') return
-    if (verdict.kind === 'drop') {
+    const decision = this.#series.take({ uid: metadata.uid ?? '', type, reason, note: cut }, now)
+    if (decision.kind === 'hold') return
+    if (decision.kind === 'drop') {
       this.#source.onDrop('rate')
       return
     }
@@ -62,9 +62,9 @@ export class EventRecorder {
       // `kubectl describe` lists these events in the order of their names.
       metadata: {
         namespace,
-        name: `${metadata.name}.${verdict.at}.${this.#run}.${String(verdict.id).padStart(4, '0')}`,
+        name: `${metadata.name}.${decision.at}.${this.#run}.${String(decision.id).padStart(4, '0')}`,
       },
-      eventTime: microTime(verdict.at),
+      eventTime: microTime(decision.at),
       reportingController: `trellis.dev/${this.#source.program}`,
       reportingInstance: this.#source.instance.slice(0, 128),
       action,
@@ -79,14 +79,14 @@ export class EventRecorder {
         ...(metadata.namespace && { namespace: metadata.namespace }),
         ...(metadata.uid && { uid: metadata.uid }),
       },
-      ...(verdict.kind === 'update' && { series: { count: verdict.count, lastObservedTime: microTime(now) } }),
+      ...(decision.kind === 'update' && { series: { count: decision.count, lastObservedTime: microTime(now) } }),
     }
     if (this.#pending.length >= MAX_PENDING_EVENTS) {
       this.#source.onDrop('queue')
       return
     }
     this.#pending.push(event)
-    this.#flushing ??= this.#write().finally(() => {
+    this.#flushing ??= this.#writePending().finally(() => {
       this.#flushing = undefined
     })
   }
@@ -96,7 +96,7 @@ export class EventRecorder {
     while (this.#flushing) await this.#flushing
   }
 
-  async #write(): Promise<void> {
+  async #writePending(): Promise<void> {
     for (let event = this.#pending.shift(); event; event = this.#pending.shift()) {
       for (let attempt = 1; ; attempt++) {
         try {

@@ -55,6 +55,7 @@ export function observeInformer<T extends KubeObject>(metrics: RuntimeMetrics, i
   metrics.silentSeconds.set({ resource }, informer.silentMs / 1_000)
 }
 
+/** Returns a listener for the election, which sets the leader gauge of the lease `name` to 1 or 0. */
 export const showLeader =
   ({ leader }: RuntimeMetrics, name: string) =>
   ({ kind }: LeaderNote): void => {

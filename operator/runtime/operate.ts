@@ -44,10 +44,10 @@ export async function operate(parts: OperatorParts, stop: AbortSignal) {
   const streams = [...informers, ...optionalInformers].map(informer => informer.run(following.signal))
   const election = leader.run(leading.signal)
   const ended = AbortSignal.any([stop, leader.term])
-  await unless(ended, Promise.all([leader.elected, ...informers.map(({ settled }) => settled)]))
+  await settledOrAborted(ended, Promise.all([leader.elected, ...informers.map(({ settled }) => settled)]))
   // 1. Finish the reconciliations that have begun, and begin no others.
   const work = Promise.all(controllers.map(controller => controller.run(ended)))
-  await unless(ended, work)
+  await settledOrAborted(ended, work)
   await within(DRAIN_MS, work)
   // 2. Write the queued events.
   await within(DRAIN_MS, recorder.flush())
@@ -94,7 +94,7 @@ export function informerChecks(...places: readonly Informers[]): {
 }
 
 /** Resolves when the promise settles or the signal aborts. */
-const unless = (signal: AbortSignal, promise: Promise<unknown>): Promise<unknown> =>
+const settledOrAborted = (signal: AbortSignal, promise: Promise<unknown>): Promise<unknown> =>
   unlessAborted(promise, signal).catch(() => {})
 
 const within = (ms: number, promise: Promise<unknown>): Promise<unknown> =>

@@ -1,5 +1,5 @@
-// Reports how far an object is in the conditions that Helm, Flux and other users of kstatus read
-// (docs/guides/kubernetes/gitops.md). Pure.
+// Builds the conditions `Reconciling` and `Stalled`, from which Helm, Flux and other users of the kstatus library learn
+// whether an object is done (docs/guides/kubernetes/gitops.md). Pure.
 
 import { type Condition, conditionMessage, isProgressCondition } from '../../api/cluster/conditions.ts'
 import { transitionTime } from './conditions.ts'

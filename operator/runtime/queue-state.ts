@@ -22,6 +22,7 @@ export class QueueState {
   readonly #delayed = new Map<string, number>()
   readonly #failures = new Map<string, number>()
 
+  /** `isSmall` says whether a key needs few writes. The controller reserves one worker for such keys. */
   constructor(backoff: Backoff = reconcileBackoff, isSmall: (key: string) => boolean = () => true) {
     this.#backoff = backoff
     this.#isSmall = isSmall
@@ -61,6 +62,7 @@ export class QueueState {
     if (this.#isSmall(key)) this.#small.add(key)
   }
 
+  /** Schedules the key for the time `due`, unless it is already due earlier. All times are monotonic milliseconds. */
   addAt(key: string, due: number): void {
     const before = this.#delayed.get(key)
     if (before === undefined || due < before) this.#delayed.set(key, due)

@@ -94,7 +94,7 @@ export class Transport {
     signal.addEventListener('abort', end, { once: true })
     try {
       const body = exchange.body === undefined ? undefined : JSON.stringify(exchange.body)
-      const options = await this.#options(exchange, body)
+      const options = await this.#requestOptions(exchange, body)
       for (let attempt = 1; ; attempt++) {
         signal.throwIfAborted()
         if (late) throw new ConnectionError('the credentials took too long')
@@ -127,7 +127,7 @@ export class Transport {
     }
   }
 
-  async #options(
+  async #requestOptions(
     { method, path, query, contentType, headers }: Exchange,
     body: string | undefined,
   ): Promise<https.RequestOptions> {

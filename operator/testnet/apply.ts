@@ -14,7 +14,10 @@ interface RefusedObject {
   readonly error: ApiError
 }
 
-/** What happened when an object was last applied, or `due` if it should be applied now. */
+/**
+ * The result of the last attempt to apply an object: the server `refused` it, or a webhook `altered` it. `due` means
+ * that it should be applied now.
+ */
 export type LastResult = 'due' | 'refused' | 'altered'
 
 export interface ApplyOutcome {
@@ -94,7 +97,7 @@ export async function applyPlan(
       else failed(error)
     }
     if (group !== undefined) held.add(group)
-    else if (isRead(resource)) allHeld = true
+    else if (isConfigMapOrSecret(resource)) allHeld = true
   }
   for (const { resource, name, uid } of remove) {
     try {
@@ -113,7 +116,7 @@ export async function applyPlan(
  * outdated view cannot overwrite them.
  */
 const isMadeOnce = ({ resource, object }: WantedObject, testnet: string): boolean =>
-  isRead(resource) && object.metadata.name === testnetObject(testnet)
+  isConfigMapOrSecret(resource) && object.metadata.name === testnetObject(testnet)
 
-const isRead = ({ plural }: ApiResource): boolean =>
+const isConfigMapOrSecret = ({ plural }: ApiResource): boolean =>
   plural === resources.configMaps.plural || plural === resources.secrets.plural

@@ -1,6 +1,6 @@
-// A plan takes time in proportion to the nodes of its testnet, and every pod that starts changes several times. Changes
-// of a large testnet are therefore collected and planned together; otherwise the work would grow with the square of
-// its size.
+// Decides how long the operator collects the changes of a testnet before it reconciles. Planning takes time in
+// proportion to the number of nodes, and every pod that starts changes several times. Without batching, the work would
+// grow with the square of the testnet's size.
 
 /** A testnet with fewer nodes is planned immediately. */
 const MIN_NODES = 100

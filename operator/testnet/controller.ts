@@ -1,5 +1,6 @@
 // The Testnet controller: observe, plan, apply, report. It is level-based: a key is only a name, and each
-// reconciliation plans from the present state.
+// reconciliation plans from the present state. That observed state is called the *world*, and the *plan* has the writes
+// that follow from it.
 
 import { selectsPods } from '../../api/cluster/pod-members.ts'
 import { SUPERVISOR_PORT } from '../../api/cluster/pod-supervisor.ts'
@@ -187,6 +188,7 @@ export class TestnetController {
     }
   }
 
+  /** Returns the newest known version of the Testnet, from the cache or from this process's last write. */
   #stored(key: string): StoredTestnet | undefined {
     const { namespace = '', name } = nameOf(key)
     const store = this.#parts.stores.of(testnets, namespace)
@@ -195,6 +197,7 @@ export class TestnetController {
     return known && this.memory.newest(testnets, { namespace, name }, known)
   }
 
+  /** Returns what this process remembers of the testnet. A new Testnet of the same name starts with empty memory. */
   #memoryOf(key: string, { metadata: { uid = '' } }: StoredTestnet): Memory {
     const known = this.#remembered.get(key)
     if (known?.uid === uid) return known

@@ -1,5 +1,5 @@
-// Objects of a testnet that the API server refused. They are shown in the status and retried with backoff, because a
-// quota or a policy may change. Objects that a webhook changes are also applied again only with backoff.
+// Remembers the objects of a testnet that the API server has refused. The operator shows them in the status and retries
+// them with backoff, because a quota or a policy may change. It also backs off for objects that a webhook changes.
 import { type Backoff, retryDelayMs } from '../../foundation/async/backoff.ts'
 import type { Rng } from '../../foundation/math/random.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'

@@ -1,6 +1,7 @@
-// Keeps the result of a testnet's setup, so that the testnet has one genesis whatever happens to its pods. It stores
-// the first files that a node offers in a Secret. It also sends them to the pods that already run, because a kubelet
-// may need a minute to update a mounted Secret.
+// Keeps the result of a testnet's *setup*, the step that makes files such as the genesis once for all nodes. The
+// testnet then has one genesis whatever happens to its pods. The operator stores the first files that a node offers in
+// a Secret. It also sends them to the pods that already run, because a kubelet may need a minute to update a mounted
+// Secret.
 import pLimit from 'p-limit'
 import { isService } from '../../api/testnet/roles.ts'
 import { MAX_STORED_SETUP_CHARS, SETUP_ROUTE, storedSetup } from '../../clients/setup/stored.ts'

@@ -1,4 +1,5 @@
-// The Testnet as the API server returns it, and whether this operator understands it.
+// The Testnet as the API server returns it, and whether this operator understands it. If a Testnet selects existing
+// pods, its *members* are those pods, each with its name as a node.
 
 import { testnetKind } from '../../api/check/testnet.ts'
 import { type PodMember, selectsPods } from '../../api/cluster/pod-members.ts'

@@ -1,4 +1,5 @@
-// What is known about the code of a program. All addresses are those in its file, before it is loaded.
+// The types that describe the functions and lines in a client's executable file, which coverage and failpoints need.
+// All addresses are those in the file, before it is loaded.
 import type { CodeUnit } from '../../api/observing/coverage.ts'
 
 export interface CodeFunction {

@@ -1,5 +1,5 @@
-// Decides which packages of a Go program are the client's own. Source of the format: Go's debug/buildinfo and
-// runtime/debug. Pure.
+// Decides which packages of a Go program are the client's own code and not its dependencies, so that coverage counts
+// only those. Source of the format: Go's debug/buildinfo and runtime/debug. Pure.
 import { required } from '../../foundation/required.ts'
 import { VarintReader } from './go-table.ts'
 
@@ -29,6 +29,7 @@ export function modulesText(section: Buffer): string {
   return section.toString('utf8', reader.at + MARKER_BYTES, reader.at + length - MARKER_BYTES)
 }
 
+/** Returns the owner in an import path: `github.com/team` at a shared host, and otherwise the host alone. */
 const teamOf = (path: string): string => path.split('/', SHARED_HOSTS.test(path) ? 2 : 1).join('/')
 
 /** Parses the text that `modulesText` returns. */

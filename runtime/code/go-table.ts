@@ -1,5 +1,6 @@
-// The table with which Go prints stack traces. Every Go program has it, also a stripped one.
-// Source: `pcHeader`, `moduledata` and `_func` in Go's runtime/symtab.go and runtime/runtime2.go, from Go 1.18 on.
+// Reads the addresses of functions and lines from Go's pclntab, the table with which Go prints stack traces. Every Go
+// program has it, also a stripped one. Source: `pcHeader`, `moduledata` and `_func` in Go's runtime/symtab.go and
+// runtime/runtime2.go, from Go 1.18 on.
 import { type CodeFunction, OpaqueProgram } from './code.ts'
 import { type ElfFile, stringIn, wordIn } from './elf.ts'
 
@@ -115,7 +116,7 @@ export class GoTable {
   }
 }
 
-/** Reads numbers of seven bits to a byte. @throws RangeError at the end of the bytes */
+/** Reads unsigned varints (LEB128). @throws RangeError at the end of the bytes */
 export class VarintReader {
   at: number
   readonly #bytes: Buffer

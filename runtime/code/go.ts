@@ -1,4 +1,4 @@
-// The functions of a Go program, and the lines of its own code.
+// Reads the functions of a Go executable for failpoints, and the lines of the client's own packages for coverage.
 import { basename, dirname } from 'node:path/posix'
 import { setImmediate as letOthersRun } from 'node:timers/promises'
 import type { CodeLine, ProgramCode, SourceFile } from './code.ts'
@@ -45,6 +45,7 @@ export async function readGoCode(
   }
 }
 
+/** Returns the instructions of the client's own packages and of `packages`, each with its file and line. */
 async function ownLines(table: GoTable, modules: GoModules, packages: readonly string[]): Promise<CodeLine[]> {
   const isOwn = (name: string): boolean => isOwnPackage(modules, name) || packages.some(parent => isBelow(name, parent))
   const own = [...Map.groupBy(table.functions, ({ name }) => packageOf(modules, name))].filter(([name]) => isOwn(name))

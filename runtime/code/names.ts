@@ -1,5 +1,5 @@
-// The names by which users find a function: any end of its name, without the types and parameters that its language
-// adds. Pure.
+// Finds a function of a client by the name that a user has written in a failpoint. The user may write any suffix of the
+// full name, and may leave out the types and parameters that the language adds. Pure.
 
 import { distance } from 'fastest-levenshtein'
 import { required } from '../../foundation/required.ts'

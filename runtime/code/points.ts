@@ -99,6 +99,7 @@ export async function readStoredCoverage(dataDir: string, since: number): Promis
   return programs
 }
 
+/** Combines a program's legend with the times and phases that the tracer has written into its table. */
 function coverageOf({ files, ...program }: PointLegend, table: Buffer, since: number): ProgramCoverage {
   const timeOf = (place: number): number => {
     const at = table.readDoubleLE(place * POINT.size + POINT.reachedAt)

@@ -1,4 +1,4 @@
-// The functions of a program in Rust, C or C++, from its symbols.
+// Reads the functions of a Rust, C or C++ executable from its symbol table, for coverage and failpoints.
 
 import { setImmediate as letOthersRun } from 'node:timers/promises'
 import { demangle_any as demangle } from 'gecko-profiler-demangle'
@@ -59,6 +59,7 @@ function demangled(symbol: string): string {
   return symbol.endsWith(name) ? symbol : name
 }
 
+/** Returns the test of whether a C or C++ function is the client's own, and not of a standard library. */
 const ownNameTest =
   (packages: readonly string[]) =>
   ({ name, scopes: [first = name] }: SymbolFunction): boolean =>

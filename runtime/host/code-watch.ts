@@ -1,4 +1,5 @@
 // Tells the tracer where the lines and functions of a client's programs are, for coverage and for failpoints (ADR 20).
+// The *tracer* is the native program that sets breakpoints in the client, and a *point* is the address of one.
 
 import { createHash, hash } from 'node:crypto'
 import { type FileHandle, open, readlink } from 'node:fs/promises'
@@ -74,7 +75,7 @@ export class CodeWatch {
     this.#tracer = tracer
     this.#options = options
     tracer.onNotice('process', pid => {
-      const admitted = this.#inTurn(() => this.#admit(pid)).catch((error: NodeJS.ErrnoException) => {
+      const admitted = this.#inTurn(() => this.#programOfProcess(pid)).catch((error: NodeJS.ErrnoException) => {
         // A process that has ended meanwhile has no file.
         if (error.code !== 'ENOENT' && error.code !== 'ESRCH')
           this.#problem = `its program cannot be read: ${error.message}`
@@ -97,7 +98,7 @@ export class CodeWatch {
     await this.#start()
     await this.#inTurn(async () => {
       this.#awaited.set(slot, name)
-      for (const number of this.#programs.keys()) await this.#request(slot, name, number)
+      for (const number of this.#programs.keys()) await this.#setBreakpoints(slot, name, number)
     })
   }
 
@@ -143,6 +144,7 @@ export class CodeWatch {
     return `Trellis cannot see inside the client${reason ? `: ${reason}` : ', which has not run'}`
   }
 
+  /** Asks the tracer, once, to report each program that the client starts. Rejects if there is no working tracer. */
   #start(): Promise<void> {
     this.#started ??= this.#tracer.problem().then(problem => {
       if (problem !== undefined) throw new Error(problem)
@@ -154,13 +156,13 @@ export class CodeWatch {
   /**
    * Returns the number of the program that this process runs, and the inode of its file; nothing if that has no table.
    */
-  async #admit(pid: string): Promise<(number | string)[]> {
+  async #programOfProcess(pid: string): Promise<(number | string)[]> {
     const file = await open(`/proc/${pid}/exe`)
     try {
       const { dev, ino, size, mtimeNs } = await file.stat({ bigint: true })
       const identity = `${dev} ${ino} ${size} ${mtimeNs}`
       if (!this.#seen.has(identity) && this.#seen.size < MAX_SEEN_PROGRAMS)
-        this.#seen.set(identity, await this.#add(file, identity))
+        this.#seen.set(identity, await this.#addProgram(file, identity))
       const number = this.#seen.get(identity)
       return typeof number === 'number' ? [number, `${ino}`] : []
     } finally {
@@ -172,7 +174,7 @@ export class CodeWatch {
    * Gives the tracer the table of a program unless it has that. Returns its number, or why Trellis cannot see
    * inside it.
    */
-  async #add(file: FileHandle, identity: string): Promise<number | string> {
+  async #addProgram(file: FileHandle, identity: string): Promise<number | string> {
     const name = basename(await readlink(`/proc/self/fd/${file.fd}`)).replace(/ \(deleted\)$/, '')
     const id = await this.#idOf(file, identity)
     const known = this.#programs.findIndex(program => program.id === id)
@@ -187,7 +189,7 @@ export class CodeWatch {
       if (error instanceof OpaqueProgram) return `${name} ${error.message}`
       throw error
     }
-    for (const [slot, awaited] of this.#awaited) await this.#request(slot, awaited, number)
+    for (const [slot, awaited] of this.#awaited) await this.#setBreakpoints(slot, awaited, number)
     return number
   }
 
@@ -213,12 +215,14 @@ export class CodeWatch {
     return program
   }
 
-  async #request(slot: number, name: string, number: number): Promise<void> {
+  /** Has the tracer stop the failpoint in `slot` at every copy of the function `name` in the program `number`. */
+  async #setBreakpoints(slot: number, name: string, number: number): Promise<void> {
     const program = required(this.#programs[number], 'program', number)
     for (const address of functionAddresses(program, name))
       await this.#tracer.request('function', slot, number, program.table.addresses.indexOf(address))
   }
 
+  /** Runs `work` after all earlier work has ended. */
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#turn.then(work)
     this.#turn = done.catch(() => {})

@@ -8,7 +8,10 @@ const PERIOD_MS = 100
 /** Use that would need a longer stop is forgiven, so that a slow node does not look like a paused one. */
 export const MAX_STOP_MS = 2_000
 
-/** Returns the CPU time that is left after `usedMs` of it were used in `elapsedMs`. Below 0 the processes must stop. */
+/**
+ * Returns the CPU time that is left after `usedMs` of it were used in `elapsedMs`. `milliCores` is the limit in
+ * thousandths of a core. Below 0 the processes must stop.
+ */
 export function nextBudgetMs(budgetMs: number, milliCores: number, elapsedMs: number, usedMs: number): number {
   const cores = milliCores / 1_000
   // One tick is added, because use is reported in whole ticks, and that rounding alone must not stop a process.

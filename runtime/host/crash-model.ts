@@ -1,4 +1,6 @@
-// Decides what a disk has after a power loss. Pure. docs/how-it-works/power-loss.md states the models.
+// Decides which unsynced changes survive a simulated power loss. In the `ordered` model, changes of folders reach the
+// disk in their order, as with the journal of ext4. In the `strict` model, each may be lost until its folder is synced.
+// A *torn* file has only some of its unsynced sectors. Pure. See docs/how-it-works/power-loss.md.
 
 import type { FolderModel } from '../../api/control/host-faults.ts'
 import type { Rng } from '../../foundation/math/random.ts'

@@ -1,4 +1,5 @@
-// The files of a node: those in its folder, and in a container those at its further paths (ADR 27).
+// Lists and copies the data files of a node, for wipes and disk faults. They are in the node's folder, and in a
+// container also at further *data paths* (ADR 27). Other nodes use the `sharedPaths` too.
 import {
   accessSync,
   type BigIntStats,

@@ -1,4 +1,5 @@
-// Arms the failpoints of a client in its tracer, and reports when one holds the client (ADR 20).
+// Arms the failpoints of a client in its tracer, and reports when one holds the client (ADR 20). A *failpoint* is a
+// disk call, a log line or a function at which the tracer, a native program, stops the client until a fault strikes.
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -65,7 +66,7 @@ export class Failpoints {
       if (faults.some(other => isSame(other, fault))) continue
       this.#code?.forget(slot)
       // The notice of a hold may still come before the answer.
-      await this.#request(slot, { ...fault, endsAt: 0 }).finally(() => this.#armed.delete(slot))
+      await this.#sendToTracer(slot, { ...fault, endsAt: 0 }).finally(() => this.#armed.delete(slot))
       if (armed.hasHeld && fault.name) this.#listener.onRelease(fault.id)
     }
     for (const fault of faults) {
@@ -74,7 +75,7 @@ export class Failpoints {
       while (this.#armed.has(slot)) slot++
       this.#armed.set(slot, { fault, linesLeft: fault.occurrence ?? 1, hasHeld: false })
       try {
-        await this.#request(slot, fault)
+        await this.#sendToTracer(slot, fault)
         if (fault.name) await this.#code?.awaitFunction(slot, fault.name)
       } catch (error) {
         this.#armed.delete(slot)
@@ -108,7 +109,8 @@ export class Failpoints {
     return this.#armed.values().find(armed => isSame(armed.fault, fault))
   }
 
-  #request(slot: number, fault: FailpointFault): Promise<void> {
+  /** Puts the failpoint into one of the tracer's slots. A fault with `endsAt: 0` empties the slot. */
+  #sendToTracer(slot: number, fault: FailpointFault): Promise<void> {
     const { endsAt, holdMs = MAX_HOLD_MS, call, hold, occurrence = 1, during, file = '*' } = fault
     const callNumber = call ? diskCalls.indexOf(call) : -1
     const phase = during ? lifePhases.indexOf(during) : -1

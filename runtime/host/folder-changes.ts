@@ -1,4 +1,5 @@
-// Reads the table in which native/faults/folders.c records the unsynced changes of folders, and undoes them.
+// Undoes the creations, deletions and renames of files that a simulated power loss takes back. The tracer
+// (native/faults/folders.c) records each such change in a table until its folder is synced.
 
 import {
   chownSync,

@@ -1,5 +1,6 @@
 // Passes the faults of disks and clocks from a process that exits to the next one. A client that exits because its disk
-// is full would otherwise start again on a healthy disk, and the count of failed calls would be lost.
+// is full would otherwise start again on a healthy disk, and the count of failed calls would be lost. A *lease* is a
+// fault in force, with its start time and the counters at that time.
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { z } from 'zod'
@@ -13,7 +14,7 @@ const leasesSchema = z.array(z.object({ fault: hostFaultSchema, since: z.number(
 
 const fileIn = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'leases.json')
 
-function leave(dataDir: string, leases: readonly HostLease[]): void {
+function storeLeases(dataDir: string, leases: readonly HostLease[]): void {
   try {
     if (leases.length > 0) writeFileSync(fileIn(dataDir), JSON.stringify(leases))
     else rmSync(fileIn(dataDir), { force: true })
@@ -29,7 +30,7 @@ function leave(dataDir: string, leases: readonly HostLease[]): void {
  */
 export function leaveWatches(dataDir: string, faults: readonly HostFault[]): void {
   const watches = faults.filter(({ kind }) => kind === 'powerLoss' || kind === 'failpoint')
-  leave(
+  storeLeases(
     dataDir,
     watches.map(fault => ({ fault, since: Date.now(), before: noCounters })),
   )
@@ -51,13 +52,13 @@ export function inheritLeases(
   atExit: () => readonly HostLease[],
 ): HostLease[] {
   node.onExit(() =>
-    leave(
+    storeLeases(
       dataDir,
       atExit().filter(({ fault }) => ['disk', 'powerLoss', 'clock', 'failpoint'].includes(fault.kind)),
     ),
   )
   const leases = readLeftLeases(dataDir)
-  leave(dataDir, [])
+  storeLeases(dataDir, [])
   // Only the totals of the disk outlast a process.
   return leases.map(lease => ({ ...lease, before: { ...lease.before, stoppedMs: 0, cpuMs: 0 } }))
 }

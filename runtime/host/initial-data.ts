@@ -38,26 +38,29 @@ type Place = DataPaths & { readonly dataDir: string }
  */
 const MAX_COPIED_BYTES = 2 ** 30
 
-const copyOf = ({ dataDir }: Place): string => join(dataDir, HOST_FOLDER, PORTABLE_HOST_FILES.initialData)
+const copyFolderOf = ({ dataDir }: Place): string => join(dataDir, HOST_FOLDER, PORTABLE_HOST_FILES.initialData)
 /** The modification time of this file is the time of the copy. If no copy could be made, it contains the reason. */
-const noteOf = ({ dataDir }: Place): string => join(dataDir, HOST_FOLDER, PORTABLE_HOST_FILES.initialNote)
-export const hasInitialData = (place: Place): boolean => fileStatsOf(noteOf(place)) !== undefined
+const noteFileOf = ({ dataDir }: Place): string => join(dataDir, HOST_FOLDER, PORTABLE_HOST_FILES.initialNote)
+export const hasInitialData = (place: Place): boolean => fileStatsOf(noteFileOf(place)) !== undefined
 
 /** Copies the data paths, unless an earlier start has done so. */
 export function saveInitialData(place: Place): void {
   if (!place.dataPaths || hasInitialData(place)) return
-  rmSync(copyOf(place), { recursive: true, force: true })
-  mkdirSync(copyOf(place), { recursive: true })
+  rmSync(copyFolderOf(place), { recursive: true, force: true })
+  mkdirSync(copyFolderOf(place), { recursive: true })
   const files = [...ownDataFiles(place)]
   const bytes = files.reduce((sum, [, { size }]) => sum + Math.max(Number(size), MAX_COPIED_BYTES / 10_000), 0)
   const fits = bytes <= MAX_COPIED_BYTES
-  if (fits) for (const [path] of files) copyEntry(path, join(copyOf(place), path))
-  writeFileSync(noteOf(place), fits ? '' : 'the node began with more than 1 GiB or 10,000 files; mount some read-only')
+  if (fits) for (const [path] of files) copyEntry(path, join(copyFolderOf(place), path))
+  writeFileSync(
+    noteFileOf(place),
+    fits ? '' : 'the node began with more than 1 GiB or 10,000 files; mount some read-only',
+  )
 }
 
 /** Returns the files that have changed since the copy. The others need no wipe, and may be read-only. */
 function changedAmong(files: Iterable<[string, BigIntStats]>, place: Place) {
-  const savedAt = fileStatsOf(noteOf(place))?.mtimeNs ?? Infinity
+  const savedAt = fileStatsOf(noteFileOf(place))?.mtimeNs ?? Infinity
   // In a restored testnet all files are newer than the copy, also those that the node cannot have changed.
   const isWritable = (path: string): boolean => [path, dirname(path)].some(each => allowsAccess(each, constants.W_OK))
   return [...files].filter(([path, { ctimeNs }]) => ctimeNs >= savedAt && isWritable(path))
@@ -76,7 +79,7 @@ export function restoreInitialData(place: Place, keep: readonly string[]): void 
   const isKept = (path: string): boolean =>
     liesIn(path, place.dataDir) || keep.some(kept => `${path}/`.includes(`/${kept}/`, rootOf(path).lastIndexOf('/')))
   for (const [path, stats] of changedAmong(ownDataFiles(place), place).reverse()) {
-    const copy = join(copyOf(place), path)
+    const copy = join(copyFolderOf(place), path)
     if (isKept(path) || (stats.isDirectory() && (fileStatsOf(copy) || readdirSync(path).length > 0))) continue
     if (roots.includes(path) && fileStatsOf(copy)) writeFileSync(path, readFileSync(copy))
     else if (stats.isDirectory()) removeUnlessMounted(path)
@@ -84,8 +87,8 @@ export function restoreInitialData(place: Place, keep: readonly string[]): void 
   }
   // Saved data may continue under an image that lacks some of the copied volumes.
   for (const root of roots.toReversed())
-    for (const [path] of filesAt(copyOf(place), root.slice(1)))
-      if (!fileStatsOf(`/${path}`)) copyEntry(join(copyOf(place), path), `/${path}`)
+    for (const [path] of filesAt(copyFolderOf(place), root.slice(1)))
+      if (!fileStatsOf(`/${path}`)) copyEntry(join(copyFolderOf(place), path), `/${path}`)
 }
 
 /** A volume inside another one may lie on the same device, so only the kernel's refusal shows that it is mounted. */
@@ -111,7 +114,7 @@ export function whyWipeMisses(place: Place, pids: readonly number[]): string | u
   if (missed) return `the node writes to ${missed}, which a wipe does not cover; ${fix}`
   if (!changedAmong(own, place).some(([, stats]) => stats.isFile()))
     return `the node has written nothing that a wipe covers; ${fix}`
-  return readFileSync(noteOf(place), 'utf8') || undefined
+  return readFileSync(noteFileOf(place), 'utf8') || undefined
 }
 
 /** Returns the files that a process has open for writing, besides its output. */

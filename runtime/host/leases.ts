@@ -1,4 +1,5 @@
-// Keeps the faults of a node's host (host.ts) in force until their leases end, and reports what each has done.
+// Keeps the faults of a node's clock, CPU and disk (its *host*, see host.ts) in force, and reports what each has done.
+// Each fault has a *lease*: it ends at its `endsAt` unless the runner renews it.
 import type { HostCounters, HostFault, HostFaultStatus, HostReport } from '../../api/control/host-faults.ts'
 import { LeaseKeeper } from '../../foundation/async/lease-keeper.ts'
 import { dropOldest } from '../../foundation/bounded-map.ts'
@@ -51,7 +52,7 @@ export class HostLeases {
       for (const lease of left) if (!lasting.includes(lease)) this.#keepCounters(lease, statusOf(lease, totals))
       await this.#host.apply(lasting.map(({ fault }) => fault))
       for (const lease of lasting) this.#leases.keep(lease.fault.id, lease, lease.fault.endsAt)
-      for (const { fault } of lasting) this.#changed(fault.id, 'applied')
+      for (const { fault } of lasting) this.#notify(fault.id, 'applied')
     }).catch(error => this.#listener.onError(error))
   }
 
@@ -90,7 +91,7 @@ export class HostLeases {
       this.#leases.keep(id, { ...begun, fault }, endsAt)
       this.#expired.delete(id)
       const change = known ? 'replaced' : 'applied'
-      this.#changed(id, change)
+      this.#notify(id, change)
       return change
     })
   }
@@ -132,16 +133,18 @@ export class HostLeases {
     return this.#inForce.flatMap(({ fault }) => (fault.id === id ? [] : [fault]))
   }
 
+  /** Lifts a fault whose lease has ended, and keeps its final counters. */
   async #remove(lease: HostLease): Promise<void> {
     const { id } = lease.fault
-    await this.#host.apply(this.#faultsWithout()).finally(() => this.#changed(id, 'ended'))
+    await this.#host.apply(this.#faultsWithout()).finally(() => this.#notify(id, 'ended'))
     this.#keepCounters(lease, statusOf(lease, await this.#host.counters()))
   }
 
-  #changed(id: string, change: 'applied' | 'replaced' | 'ended'): void {
+  #notify(id: string, change: 'applied' | 'replaced' | 'ended'): void {
     this.#listener.onChange(id, change, this.#faultsWithout())
   }
 
+  /** Runs `change` after all earlier changes have ended. */
   #inTurn<T>(change: () => Promise<T>): Promise<T> {
     const done = this.#changing.then(change)
     this.#changing = done.catch(() => {})

@@ -1,4 +1,6 @@
-// Changes the files of a node whose processes are dead or stopped: drops what it had not synced, or damages files.
+// Simulates a power loss or damage in the files of a node whose processes are dead or stopped. For a power loss, the
+// tracer must have *watched* the node's writes. It then has a *shadow* of each file with unsynced changes, which says
+// what a real disk would have of that file (shadows.ts).
 import {
   type BigIntStats,
   chmodSync,
@@ -52,6 +54,7 @@ export function applyFileLoss(
   return { ...lost, ...watch }
 }
 
+/** Takes back the unsynced writes and folder changes. With `rng`, a random part of them survives. */
 function losePower(dataDir: string, roots: string[], model: FolderModel, rng: Rng | undefined): LostData {
   const { changes, keptInodes, hasOverflowed } = readFolderChanges(dataDir, model)
   const present = [...filesAt(dataDir), ...ownDataFiles({ dataPaths: roots })]
@@ -94,6 +97,7 @@ function losePower(dataDir: string, roots: string[], model: FolderModel, rng: Rn
   return { bytes, files, folders: model, unsynced, ...(hasOverflowed && { hasOverflowed }) }
 }
 
+/** Damages each file that matches the fault's glob. */
 function damageFiles(dataDir: string, paths: DataPaths, loss: Extract<FileLoss, { kind: 'damage' }>): LostData {
   // The unsynced changes are forgotten, because a later power loss would otherwise repair the damage.
   forgetUnsynced(dataDir)
@@ -109,7 +113,7 @@ function damageFiles(dataDir: string, paths: DataPaths, loss: Extract<FileLoss, 
   return lost
 }
 
-/** Returns the number of written bytes that it dropped; undefined when the file has lost nothing. */
+/** Resets a file to its shadow. Returns the number of dropped bytes, or undefined if the file has lost nothing. */
 function dropUnsynced(dataDir: string, file: string, stats: BigIntStats, rng: Rng | undefined): number | undefined {
   const shadow = shadowOf(dataDir, stats)
   if (!shadow) return undefined
@@ -132,6 +136,7 @@ const mayChange = (file: string): boolean => allowsAccess(file, constants.R_OK |
  */
 const mayDamage = (file: string, { size, nlink }: BigIntStats): boolean => size > 0 && nlink === 1n && mayChange(file)
 
+/** Truncates the file or inverts one byte of it, and returns the number of affected bytes. */
 function damage(file: string, size: number, { how, at }: Extract<FileLoss, { kind: 'damage' }>): number {
   const offset = damagedOffset(at, size)
   return withFile(file, descriptor => {

@@ -19,19 +19,21 @@ import { ownNode } from '../../foundation/programs/own-node.ts'
 import { required } from '../../foundation/required.ts'
 import { noCounters } from './host.ts'
 
-/** Reads a variable that is meant for this process only. */
-function take(name: string): string | undefined {
+/** Reads an environment variable and deletes it, so that child processes do not inherit it. */
+function takeVariable(name: string): string | undefined {
   const value = process.env[name]
   delete process.env[name]
   return value
 }
-const descriptor = take('TRELLIS_NATIVE_FD')
+/** The file descriptor of the socket to this process's tracer, if it has one. */
+const descriptor = takeVariable('TRELLIS_NATIVE_FD')
+/** The error message for when this process has no tracer. */
 const missing =
-  take(NATIVE_PROBLEM_VARIABLE) ??
+  takeVariable(NATIVE_PROBLEM_VARIABLE) ??
   'this fault needs a tracer that the image of the node lacks; use an image that `npm run images` or a release has built'
 
 /** The pid to which signals for the whole node go. It is the tracer's if the tracer is this process's parent. */
-export const groupLeader = Number(take('TRELLIS_NATIVE_ABOVE') ?? process.pid)
+export const groupLeader = Number(takeVariable('TRELLIS_NATIVE_ABOVE') ?? process.pid)
 /** Variables for the environment of a child process that faults must not act on. */
 export const exemptFromFaults = { TRELLIS_NATIVE_EXEMPT: '1' }
 /**
@@ -46,7 +48,11 @@ export function imageTracer(): FoundTracer {
   return whyNoTracer(program) === undefined ? { program } : { problem: missing }
 }
 
-/** Starts this program again with the tracer of its image, if it needs one and has one. It then does not return. */
+/**
+ * Replaces this process with the tracer of its image, which starts the same program again. The tracer then runs `above`
+ * the program, as its parent, or `beside` it. It returns only if the process already has a tracer, or the image has
+ * none.
+ */
 export function restartWithTracer(place: 'above' | 'beside'): void {
   const tracer = descriptor === undefined && imageTracer()
   if (!tracer || 'problem' in tracer) return
@@ -84,6 +90,7 @@ export function tracerAt(socket: Duplex): AskTracer {
 
 let own: AskTracer | undefined
 
+/** Sends a request to the tracer with which this process was started. */
 export const askOwnTracer: AskTracer = async (line, onNotice) => {
   if (descriptor === undefined) return missing
   own ??= tracerAt(new Socket({ fd: Number(descriptor) }))

@@ -1,4 +1,6 @@
-// The `FaultHost` of real processes: of the built-in node, or of a client with its sidecar.
+// Applies the faults of the clock, the CPU and the disk, and failpoints, to real processes: the built-in node, or a
+// client with its sidecar. All but CPU limits go through the *tracer*, the native program that intercepts system calls.
+// To *watch* writes means that the tracer records what is not synced yet, which a power loss needs.
 
 import type { HostFault } from '../../api/control/host-faults.ts'
 import type { NodeProcess } from '../node-process.ts'
@@ -14,6 +16,7 @@ import { Throttle, whyNoThrottle } from './throttle.ts'
 import { JumpFollower } from './time-jumps.ts'
 
 const NO_CLIENT = "failpoints are for clients, and this is Trellis' own node"
+/** A fault without an end, which keeps the writes watched for the node's whole life. */
 const STANDING_WATCH: HostFault = { kind: 'powerLoss', id: 'watchWrites', endsAt: Number.MAX_SAFE_INTEGER }
 
 export interface ProcessHostOptions {
@@ -66,11 +69,11 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
   const applyToDisk = realDisk(tracer)
   let inForce: readonly HostFault[] = []
   const outlasts = (fault: HostFault): boolean => failpoints.outlastsProcess(fault)
-  const leave = (): void => leaveWatches(config.dataDir, inForce.filter(outlasts))
+  const storeForNextProcess = (): void => leaveWatches(config.dataDir, inForce.filter(outlasts))
   const code = client && new CodeWatch(tracer, { ...config, read: client.readCode })
   const failpoints = new Failpoints(tracer, code, {
     onHold(...hold) {
-      leave()
+      storeForNextProcess()
       client?.onHold(...hold)
     },
     onRelease: id => client?.onRelease(id),
@@ -82,6 +85,9 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
   const isOver = (fault: HostFault): boolean => fault.kind === 'powerLoss' && fault.isLast === true && hasLostPower
   let started: Promise<void> | undefined
 
+  /**
+   * Watches writes if the configuration or an inherited fault asks for it, and else notes that nothing watches them.
+   */
   async function beginWatch(): Promise<void> {
     const left = readLeftLeases(config.dataDir).map(({ fault }) => fault)
     const lasting = left.filter(fault => fault.kind === 'powerLoss' && fault.endsAt > Date.now() && !isOver(fault))
@@ -100,6 +106,7 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
     return started
   }
 
+  /** Sends the combined offset of these clock faults to the tracer. */
   async function skewClient(faults: readonly HostFault[]): Promise<void> {
     if (!client || (faults.length === 0 && !isSkewed)) return
     const { offsetMs } = combineFaults(faults)
@@ -131,7 +138,7 @@ export function processHost({ config, client, node }: ProcessHostOptions): Proce
       await applyToDisk([...standing, ...faults])
       await failpoints.apply(faults)
       inForce = faults
-      leave()
+      storeForNextProcess()
       await throttle.setFaults(faults.filter(fault => fault.kind === 'cpu'))
     },
     counters: async () => ({ ...tracer.counters(), ...(await throttle.counters()) }),

@@ -7,7 +7,7 @@ import type { NativeTracer } from './native.ts'
 /** Returns a function that puts the disk faults among its arguments in force, and ends all others. */
 export function realDisk(tracer: NativeTracer): (faults: readonly HostFault[]) => Promise<void> {
   const sent = new Map<string, string>()
-  async function keep(verb: string, faults: readonly HostFault[], ...values: number[]): Promise<void> {
+  async function sendIfChanged(verb: string, faults: readonly HostFault[], ...values: number[]): Promise<void> {
     // The tracer gets the latest end. A fault that ends earlier is removed by another call.
     const endsAt = Math.max(0, ...faults.map(fault => fault.endsAt))
     const request = endsAt === 0 ? '' : [endsAt, ...values].join(' ')
@@ -18,7 +18,7 @@ export function realDisk(tracer: NativeTracer): (faults: readonly HostFault[]) =
   return async faults => {
     const ofKind = (kind: HostFault['kind']) => faults.filter(fault => fault.kind === kind)
     const { full, delayMs, errors } = combineFaults(ofKind('disk'))
-    await keep('disk', ofKind('disk'), Number(full), delayMs, errors)
-    await keep('unsynced', ofKind('powerLoss'))
+    await sendIfChanged('disk', ofKind('disk'), Number(full), delayMs, errors)
+    await sendIfChanged('unsynced', ofKind('powerLoss'))
   }
 }

@@ -1,5 +1,6 @@
 // Reads the tracer's *shadows*. While the tracer watches a node's writes, it keeps a shadow of each file with unsynced
-// changes, which records what a real disk would have of that file. native/faults/shadow.c defines the format.
+// changes, which records what a real disk would have of that file. native/faults/shadow.c defines the format. The
+// tracer also leaves small *notes*, which are files about the watch itself, such as since when it runs.
 
 import {
   type BigIntStats,
@@ -42,7 +43,7 @@ const LASTING = /^(since|settled|written|outside-\d+)$/
 export const NOT_CLIENT_DATA =
   /^\/(proc|sys|var\/log)\/|\/(__pycache__|hsperfdata_[^/]*|v\d+\.\d+\.\d+-\w+-\w{8}(-\d+)?)\/|\.(so|pid|lock)$/
 
-/** The folder exists while the node is watched. */
+/** Returns the folder of the shadows and notes. It exists only while the node's writes are watched. */
 export const watchFolderOf = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'unsynced')
 const unwatchedNoteOf = (dataDir: string): string => join(dataDir, HOST_FOLDER, 'ran-unwatched')
 export const hasRunUnwatched = (dataDir: string): boolean => existsSync(unwatchedNoteOf(dataDir))
@@ -99,11 +100,14 @@ export function settleWatch(dataDir: string): void {
 export const hasSettled = (dataDir: string): boolean => existsSync(join(watchFolderOf(dataDir), SETTLED))
 
 interface Shadow {
+  /** The path of the file with the saved pages. */
   readonly image: string
+  /** The size of the file at its last sync. */
   readonly size: number
   /** The smallest size that the file has had since its last sync. */
   readonly shortest: number
   readonly isMapped: boolean
+  /** One byte for each page. SAVED means that `image` has the page's old content. */
   readonly marks: Uint8Array
 }
 

@@ -27,7 +27,7 @@ const stopped = new Set<number>()
 let last = { at: 0, waitMs: 0, isFault: false }
 let timer: NodeJS.Timeout | undefined
 
-function release(): void {
+function continueAll(): void {
   for (const pid of stopped) sendSignal(pid, 'SIGCONT')
   stopped.clear()
 }
@@ -48,6 +48,7 @@ function measure(now: number): number {
   return usedMs
 }
 
+/** Charges the CPU time since the last poll, stops or continues the processes, and schedules the next poll. */
 function poll(): void {
   clearTimeout(timer)
   const now = performance.now()
@@ -64,14 +65,14 @@ function poll(): void {
   const milliCores = Math.min(ofFaults, order.standing ?? ofFaults)
   if (!Number.isFinite(milliCores)) {
     last = { at: now, waitMs: 0, isFault: false }
-    release()
+    continueAll()
     return
   }
   budgetMs = nextBudgetMs(budgetMs, milliCores, elapsedMs, usedMs)
   if (budgetMs < 0 && now >= stopsFrom) {
     // The signal is sent at every poll, because the end of a pause continues the processes.
     for (const pid of [order.own ?? [], descendants.pids].flat()) if (sendSignal(pid, 'SIGSTOP')) stopped.add(pid)
-  } else release()
+  } else continueAll()
   const waitMs = nextPollMs(budgetMs, milliCores, machineCores)
   last = { at: now, waitMs, isFault: milliCores === ofFaults }
   timer = setTimeout(poll, waitMs)
@@ -82,7 +83,7 @@ const orders = createInterface(process.stdin)
 orders.on('line', line => {
   const next: ThrottleOrder = JSON.parse(line)
   if (last.waitMs === 0 || String(next.programs) !== String(order.programs)) {
-    release()
+    continueAll()
     cpuMs = undefined
   }
   if (next.own !== null && next.faults.length > order.faults.length) stopsFrom = performance.now() + CONFIRM_MS
@@ -91,5 +92,5 @@ orders.on('line', line => {
   console.log(JSON.stringify(counters satisfies ThrottleCounters))
 })
 orders.on('close', () => process.exit(0))
-process.on('exit', release)
+process.on('exit', continueAll)
 for (const end of ['SIGTERM', 'SIGINT']) process.on(end, () => process.exit(0))

@@ -57,7 +57,7 @@ export class Throttle {
    * @throws Error if the child cannot be started.
    */
   setFaults(faults: ThrottleOrder['faults']): Promise<void> {
-    return this.#set({ faults })
+    return this.#sendOrder({ faults })
   }
 
   get hasFault(): boolean {
@@ -66,10 +66,11 @@ export class Throttle {
 
   setPrograms(programs: readonly number[]): void {
     // The next renewal of a fault tries again.
-    this.#set({ programs }).catch(() => {})
+    this.#sendOrder({ programs }).catch(() => {})
   }
 
-  async #set(change: Partial<Pick<ThrottleOrder, 'faults' | 'programs'>>): Promise<void> {
+  /** Sends the changed limits to the child and waits for its answer. It starts or ends the child as needed. */
+  async #sendOrder(change: Partial<Pick<ThrottleOrder, 'faults' | 'programs'>>): Promise<void> {
     this.#order = { ...this.#order, ...change }
     if (this.#hasLimit) this.#running ??= this.#start()
     if (!this.#running) return
@@ -85,7 +86,7 @@ export class Throttle {
 
   /** Returns the totals since the start of this process. */
   async counters(): Promise<ThrottleCounters> {
-    if (this.#running) await this.#set({}).catch(() => {})
+    if (this.#running) await this.#sendOrder({}).catch(() => {})
     return this.#counters
   }
 

@@ -1,5 +1,6 @@
-// Brings the jumps of the testnet's time to a node. The node supervisor stores them in a file, because it also runs
-// while the node is down. The node reads the file before it starts anything, and then twice a second. See ADR 19.
+// Applies the testnet's time jumps to a node. A *jump* moves the clocks of all nodes ahead for good (ADR 19). The node
+// supervisor stores the jumps in a file, because it also runs while the node is down. The node reads the file before it
+// starts anything, and then twice a second.
 
 import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -67,7 +68,7 @@ export class JumpFollower implements ChainTime {
   }
 
   start(): Promise<void> {
-    this.#started ??= this.#follow().then(() => this.#schedule())
+    this.#started ??= this.#applyDueJumps().then(() => this.#schedule())
     return this.#started
   }
 
@@ -81,11 +82,12 @@ export class JumpFollower implements ChainTime {
     const next = this.jumps.find(({ at }) => aheadMsAt(this.jumps, at) > this.#dueMs)
     const waitMs = Math.min(READ_EVERY_MS, (next?.at ?? Infinity) - Date.now())
     // After an error the next step tries again. Until one succeeds `confirmedMs` stays behind, so no run can pass.
-    const step = (): Promise<void> => this.#follow().catch(() => {})
+    const step = (): Promise<void> => this.#applyDueJumps().catch(() => {})
     this.#timer = setTimeout(() => void step().then(() => this.#schedule()), Math.max(1, waitMs)).unref()
   }
 
-  async #follow(): Promise<void> {
+  /** Reads the file, moves the clocks by the jumps that are due, and raises `confirmedMs` once all have moved. */
+  async #applyDueJumps(): Promise<void> {
     this.jumps = mergeJumps(this.jumps, this.#read())
     const aheadMs = aheadMsAt(this.jumps, Date.now())
     if (aheadMs > this.#dueMs) {

@@ -1,5 +1,6 @@
 // The server on a node's admin port. It takes link rules and faults of the host, and disconnects peers. It either
-// listens on loopback or requires a bearer token.
+// listens on loopback or requires a bearer token. A *row* is a link rule, such as a delay towards some peers. The
+// *host* is the node's clock, CPU and disk.
 
 import { BlockList, isIP } from 'node:net'
 import express, { type Express, type Router } from 'express'

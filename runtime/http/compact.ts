@@ -29,8 +29,8 @@ export class CompactStatus {
     const { validators, consensus } = status
     return {
       ...status,
-      ...(validators && { validators: { ...validators, members: this.#named(validators.members) } }),
-      ...(consensus?.missing && { consensus: { ...consensus, missing: this.#named(consensus.missing) } }),
+      ...(validators && { validators: { ...validators, members: this.#digestIfLong(validators.members) } }),
+      ...(consensus?.missing && { consensus: { ...consensus, missing: this.#digestIfLong(consensus.missing) } }),
     }
   }
 
@@ -39,7 +39,7 @@ export class CompactStatus {
     return this.#lists.get(digest)
   }
 
-  #named(list: readonly unknown[]): readonly unknown[] | string {
+  #digestIfLong(list: readonly unknown[]): readonly unknown[] | string {
     if (list.length <= MAX_SHORT_LIST) return list
     const { digest, text } = this.#written.getOrInsertComputed(list, () => {
       const text = JSON.stringify(list)
@@ -50,7 +50,7 @@ export class CompactStatus {
   }
 }
 
-/** Returns the counters as the request wants them. */
+/** Returns the counters of a link rule. A compact request gets only the links on which the rule has acted. */
 export const countersFor = (request: Request, status: FaultStatus): FaultStatus =>
   !wantsCompact(request)
     ? status

@@ -1,6 +1,6 @@
-// GET /v1/events: the node's events as server-sent events. The ring of recent events is the buffer of all clients: a
-// client has a position in it and is closed when the ring overtakes it, so a slow client costs a number and a
-// socket buffer.
+// Serves GET /v1/events, the node's events as server-sent events. All clients read from one ring buffer of recent
+// events. Each has only a position in it, and is disconnected when the ring overtakes that position. A client that
+// upgrades its connection can also request the node's status, by sending any byte.
 
 import type { Writable } from 'node:stream'
 import type { Request, RequestHandler, Response } from 'express'
@@ -101,6 +101,7 @@ export function eventStream(options: EventStreamOptions, source: StatusSource): 
     }
     const nextStatus = statusFrames(request, source)
     let isStatusDue = false
+    // Writes a requested status and the pending events, for as long as the connection takes them.
     const pump = (): void => {
       if (next < events.oldest) return void out.destroy()
       if (isStatusDue && !out.writableNeedDrain) {

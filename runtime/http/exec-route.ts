@@ -1,5 +1,5 @@
-// Runs commands for a runner: in a node, in the pod of a bridge, or in that of steps and
-// checks (api/control/exec-route.ts).
+// The HTTP route through which a runner executes commands in a node, in the pod of a bridge, or in the pod of an
+// experiment's steps and checks. api/control/exec-route.ts defines the protocol.
 import { randomUUID } from 'node:crypto'
 import { json, type Response, Router } from 'express'
 import { z } from 'zod'
@@ -46,6 +46,7 @@ export function execRoute(place: ExecPlace): Router {
 const send = (response: Response, report: ExecReport): boolean =>
   response.destroyed || response.write(`${JSON.stringify(report)}\n`)
 
+/** Runs one command, streams its output into the response, and returns the final report. */
 async function run(
   { spawn, oomKills }: ExecPlace,
   { words, env, ...terms }: z.infer<typeof execOrderSchema>,

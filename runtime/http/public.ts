@@ -1,4 +1,5 @@
-// The public server: health, status, metrics, the read API, transaction submission and events.
+// The HTTP server on a node's public port: health, status, metrics, blocks and accounts, transaction submission and
+// events. The built-in node and the sidecars of clients both serve it.
 
 import express, { type Express, type Request, type RequestHandler } from 'express'
 import type { Registry } from 'prom-client'
@@ -78,7 +79,9 @@ export function publicApp(options: Omit<PublicOptions, 'host' | 'port'>): Expres
     else response.json(status(request))
   })
   get('/v1/lists/:digest', (request, response) => {
-    response.type('json').send(found(compact.list(parameter(request, 'digest')), 'no recent status names this list'))
+    response
+      .type('json')
+      .send(orNotFound(compact.list(parameter(request, 'digest')), 'no recent status names this list'))
   })
   get('/metrics', async (_request, response) => {
     const text = await metrics.scrape()
@@ -92,7 +95,7 @@ export function publicApp(options: Omit<PublicOptions, 'host' | 'port'>): Expres
     onlyQuery(request, 'metrics', 'gauges')
     const selectors = (textQuery(request, 'metrics') ?? '').split('\n', MAX_NAMED_METRICS).filter(Boolean)
     const used = await usage?.({ selectors, withGauges: textQuery(request, 'gauges') === 'true' })
-    response.json(found(used, 'usage is measured only for a running process, on Linux'))
+    response.json(orNotFound(used, 'usage is measured only for a running process, on Linux'))
   })
   getJson('/v1/equivocations', async () => ({ equivocations: await view.equivocations() }))
   get('/v1/blocks', async (request, response) => {
@@ -104,11 +107,11 @@ export function publicApp(options: Omit<PublicOptions, 'host' | 'port'>): Expres
   })
   getJson('/v1/blocks/:block', async request => {
     const id = hashOrHeight(request, 'block', view.hasOwnNotation)
-    return found(await view.block(id), `this node does not have block ${id}`)
+    return orNotFound(await view.block(id), `this node does not have block ${id}`)
   })
   getJson('/v1/blocks/:block/transfers', async request => {
     const hash = hexParameter(request, 'block')
-    return found(await view.transfers?.(hash), `this node does not have the transfers of block ${hash}`)
+    return orNotFound(await view.transfers?.(hash), `this node does not have the transfers of block ${hash}`)
   })
   for (const [kind, handler] of Object.entries(batchHandlers(view)))
     app
@@ -117,11 +120,11 @@ export function publicApp(options: Omit<PublicOptions, 'host' | 'port'>): Expres
       .all(onlyMethods('POST'))
   getJson('/v1/accounts/:address', async request => {
     const address = hexParameter(request, 'address')
-    return found(await view.account(address), `no account ${address} in the head's state`)
+    return orNotFound(await view.account(address), `no account ${address} in the head's state`)
   })
   getJson('/v1/transactions/:id', async request => {
     const id = view.hasOwnNotation ? parameter(request, 'id', MAX_HASH_CHARS) : hexParameter(request, 'id')
-    return found(await view.transaction(id), `this node does not know transaction ${id}`)
+    return orNotFound(await view.transaction(id), `this node does not know transaction ${id}`)
   })
   if (sync) get('/v1/sync/:method/:request', sync)
   app.post(
@@ -154,7 +157,7 @@ export function publicApp(options: Omit<PublicOptions, 'host' | 'port'>): Expres
   return answerErrors(app, { onDefect })
 }
 
-function found<T>(value: T | undefined, message: string): T {
+function orNotFound<T>(value: T | undefined, message: string): T {
   if (value === undefined) throw new HttpError('not-found', message)
   return value
 }

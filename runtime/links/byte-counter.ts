@@ -1,5 +1,7 @@
 // Counts the bytes that wait in one direction of a connection, for each link rule that holds or delays them. Rules
 // begin, change and end while bytes wait. Each rule counts a byte only once, and only if the rule itself acts on it.
+// Bytes are *held* under a rule that drops everything, because a TCP stream cannot lose them. Bytes that pass in spite
+// of such a rule have *leaked*.
 import { dropsEverything, isOpen, type Link } from '../../api/control/link.ts'
 
 /** What was done to the bytes of one link, over all its connections. */

@@ -1,5 +1,6 @@
-// A connection below encryption whose bytes pass a shaper in each direction. It sits between a transport's own
-// connection and libp2p's upgrader. While no link rule names the peer, bytes go straight through.
+// Applies link rules to one libp2p connection. Its bytes pass a *shaper* in each direction, which is a queue that
+// delays or holds them (shaper.ts). It sits below encryption, between a transport's own connection and libp2p's
+// upgrader. While no link rule names the peer, bytes go straight through.
 //
 // The end of a connection travels like its bytes: during a drop neither a FIN nor a reset gets through, and a
 // connection that this end closed lingers until the link lets the closing pass.
@@ -23,6 +24,7 @@ const MAX_UNREAD_BYTES = 16 * 1024 * 1024
 const SYN_BYTES = 60
 
 type Bytes = Uint8Array | Uint8ArrayList
+/** The end of a connection, as an item in a shaper's queue. With `error` it is a reset. */
 type Ending = { readonly byteLength: 0; readonly error?: Error }
 type Piece = Bytes | Ending
 
@@ -68,12 +70,12 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
     this.#relink('in')
     this.#relink('out')
     this.#unsubscribe = this.#links.subscribe(() => this.#refresh())
-    inner.addEventListener('message', event => this.#arrived(event.data))
+    inner.addEventListener('message', event => this.#onReceived(event.data))
     inner.addEventListener('drain', () => this.#release('out'))
     inner.addEventListener('close', event => {
       // Bytes that it has read but not delivered come before its end.
       if (inner.readBufferLength > 0) inner.resume()
-      this.#arrived({ byteLength: 0, ...(event.error && { error: event.error }) })
+      this.#onReceived({ byteLength: 0, ...(event.error && { error: event.error }) })
     })
   }
 
@@ -126,7 +128,7 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
     const shaper = this.#shapers.out
     if (shaper.transparent && !this.#inner.writableNeedsDrain) {
       const bytes = data.byteLength
-      this.#delivered('out', bytes)
+      this.#countDelivered('out', bytes)
       return { sentBytes: bytes, canSendMore: this.#transmit(data) }
     }
     const sentBytes = Math.min(data.byteLength, shaper.room)
@@ -156,20 +158,21 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
 
   override sendPause(): void {
     this.#paused = true
-    this.#flow()
+    this.#pauseOrResume()
   }
 
   override sendResume(): void {
     this.#paused = false
     this.#release('in')
-    this.#flow()
+    this.#pauseOrResume()
   }
 
   get #open(): boolean {
     return this.status === 'open' || this.status === 'closing'
   }
 
-  #arrived(piece: Piece): void {
+  /** Takes a piece from the transport, and delivers it immediately or queues it. */
+  #onReceived(piece: Piece): void {
     if (this.#gone || !this.#open) {
       if (isEnding(piece)) this.#finish()
       return
@@ -180,12 +183,13 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
       return
     }
     this.#put('in', piece)
-    this.#flow()
+    this.#pauseOrResume()
   }
 
+  /** Passes received bytes, or the end of the connection, up to libp2p. */
   #deliver(piece: Piece): void {
     if (!isEnding(piece)) {
-      this.#delivered('in', piece.byteLength)
+      this.#countDelivered('in', piece.byteLength)
       this.onData(piece)
       return
     }
@@ -212,6 +216,7 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
     }
   }
 
+  /** Queues a piece in the shaper, and counts its bytes for the link rules that act on it. */
   #put(direction: LinkDirection, piece: Piece): void {
     const shaper = this.#shapers[direction]
     const now = performance.now()
@@ -234,14 +239,14 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
       const piece = shaper.take(performance.now())
       if (!piece) break
       if (direction === 'in') this.#deliver(piece)
-      else this.#leave(piece)
+      else this.#sendOut(piece)
       if (this.#gone) return
     }
     const next = this.#mayRelease(direction) ? shaper.nextAt() : null
     if (next !== null) {
       this.#timers[direction] = setTimeout(() => this.#release(direction), Math.max(0, next - performance.now()))
     }
-    if (direction === 'in') this.#flow()
+    if (direction === 'in') this.#pauseOrResume()
     else if (this.#open && this.writableNeedsDrain && !shaper.full && !this.#inner.writableNeedsDrain) {
       this.safeDispatchEvent('drain')
     }
@@ -251,9 +256,10 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
     return direction === 'in' ? !this.#paused && this.#open : !this.#inner.writableNeedsDrain || this.transportClosed
   }
 
-  #leave(piece: Piece): void {
+  /** Passes a piece that is due down to the transport, or ends the transport's connection. */
+  #sendOut(piece: Piece): void {
     if (!isEnding(piece)) {
-      this.#delivered('out', piece.byteLength)
+      this.#countDelivered('out', piece.byteLength)
       this.#transmit(piece)
       return
     }
@@ -262,12 +268,12 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
     this.#finish()
   }
 
-  #delivered(direction: LinkDirection, bytes: number): void {
+  #countDelivered(direction: LinkDirection, bytes: number): void {
     this.#links.delivered(this.#effects[direction].entries, direction, bytes)
   }
 
   /** Reads from the transport only while there is room; a lingering connection reads no more. */
-  #flow(): void {
+  #pauseOrResume(): void {
     if (this.#inner.status !== 'open') return
     try {
       if (this.#paused || this.#shapers.in.full || !this.#open) this.#inner.pause()
@@ -277,12 +283,13 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
     }
   }
 
+  /** Queues this end's close or reset behind the outgoing bytes, and discards the incoming ones. */
   #linger(ending: Ending): void {
     this.#shapers.in.clear()
     clearTimeout(this.#timers.in)
     this.#onLinger(this)
     this.#put('out', ending)
-    this.#flow()
+    this.#pauseOrResume()
   }
 
   #lookUp(): Record<LinkDirection, LinkEffect> {
@@ -296,6 +303,7 @@ export class ShapedConnection extends AbstractMultiaddrConnection {
     this.#relink('out')
   }
 
+  /** Gives the shaper of this direction the link that is now in force. */
   #relink(direction: LinkDirection): void {
     const shaper = this.#shapers[direction]
     const { link, entries, line } = this.#effects[direction]

@@ -1,7 +1,7 @@
-// One direction of one connection as a state machine: pieces of bytes arrive, and leave in the same order when the
-// link lets them. It reads no clock and draws no randomness: `now` (milliseconds of any monotonic clock) and `rng` are
-// arguments. A byte stream cannot lose bytes, so a lost packet is what TCP makes of it: a wait for its retransmission.
-// Likewise a packet that overtakes others waits at the receiver until they have arrived.
+// Delays and rate-limits one direction of one connection, as a link rule says. Pieces of bytes arrive, and leave in the
+// same order when the link lets them. It reads no clock and draws no randomness: `now` (milliseconds of any monotonic
+// clock) and `rng` are arguments. A byte stream cannot lose bytes, so a lost packet is what TCP makes of it: a wait for
+// its retransmission. Likewise a packet that overtakes others waits at the receiver until they have arrived.
 
 import { dropsEverything, isOpen, type Link, openLink, type StreamProperty, sameLink } from '../../api/control/link.ts'
 import type { Rng } from '../../foundation/math/random.ts'
@@ -140,7 +140,8 @@ export class Shaper<T extends { readonly byteLength: number }> {
     this.#isOpen = isOpen(link)
     this.#blocks = dropsEverything(link)
     let next = this.#first
-    for (; next < this.#next && !dropped && this.#entryAt(next).sentAt <= now; next++) this.#travel(this.#entryAt(next))
+    for (; next < this.#next && !dropped && this.#entryAt(next).sentAt <= now; next++)
+      this.#setDueTime(this.#entryAt(next))
     this.#next = next
     this.#sentAt = now
     if (dropped) for (; next < this.#queue.length; next++) this.#entryAt(next).arrivedAt = now
@@ -198,12 +199,12 @@ export class Shaper<T extends { readonly byteLength: number }> {
         this.#line.busyUntil = held.sentAt
       }
       this.#sentAt = held.sentAt
-      this.#travel(held)
+      this.#setDueTime(held)
     }
   }
 
-  /** Carries the piece from the line to the other end. */
-  #travel(held: QueueEntry<T>): void {
+  /** Computes when a sent piece reaches the other end, after its delay, jitter and retransmissions. */
+  #setDueTime(held: QueueEntry<T>): void {
     const { delayMs = 0, jitterMs = 0, loss = 0 } = this.#link
     const travel = held.overtakes ? 0 : Math.max(0, delayMs + jitterMs * held.deviation)
     held.dueAt = held.sentAt + travel + retransmissionMs(held.item.byteLength, loss, held.lossDraws)

@@ -1,4 +1,5 @@
-// The standing links of a testnet's regions, which each node applies to what it sends. Pure.
+// Computes a node's *standing* links: the permanent delays and limits between the regions of a testnet. Each node
+// applies them to what it sends. A *class* is a list of peers that have the same link. Pure.
 
 import type { Roster } from '../../api/configs/node-config.ts'
 import { type LinkClass, type LinkPeer, linkKey } from '../../api/control/link.ts'

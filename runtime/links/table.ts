@@ -1,5 +1,6 @@
-// The table of link rules: what they do to the traffic with a peer in one direction, and what they have done.
-// It reads no clock: `now` is milliseconds since the epoch.
+// A node's table of link rules, which are called *rows* here. It says what they do to the traffic with a peer in one
+// direction, and counts what they have done. *Standing* links are the permanent ones from the configuration. It reads
+// no clock: `now` is milliseconds since the epoch.
 
 import {
   composeLinks,
@@ -85,13 +86,13 @@ export class LinkTable {
   constructor(ownHost: string, standing: readonly LinkClass[]) {
     this.#ownHost = ownHost
     this.#standing = { id: STANDING_ID, endsAt: Number.POSITIVE_INFINITY, entries: entriesOf(standing, undefined) }
-    this.#index()
+    this.#rebuildIndexes()
   }
 
   /** Replaces the links that are always in force; the counters of peers that stay are kept. */
   stand(standing: readonly LinkClass[]): void {
     this.#standing = { ...this.#standing, entries: entriesOf(standing, this.#standing.entries) }
-    this.#index()
+    this.#rebuildIndexes()
   }
 
   /**
@@ -127,7 +128,7 @@ export class LinkTable {
       throw new RowRefused('too-many', `row "${row.id}" names ${named} peers; ${MAX_ENTRIES - others} more fit`)
     }
     this.#rows.set(row.id, { id: row.id, endsAt: row.endsAt, entries: entriesOf(row.classes, old?.entries) })
-    this.#index()
+    this.#rebuildIndexes()
     return old ? 'replaced' : 'applied'
   }
 
@@ -136,7 +137,7 @@ export class LinkTable {
     const row = this.#rows.get(id)
     if (!row) return undefined
     this.#end(row, now)
-    this.#index()
+    this.#rebuildIndexes()
     return statusOf(row)
   }
 
@@ -154,6 +155,7 @@ export class LinkTable {
       : { link, entries, line: this.#lineOf(required(entries[0], 'the first entry of a link'), link) }
   }
 
+  /** Returns the rate-limited wire (shaper.ts) that all connections with this peer share in this direction. */
   #lineOf({ direction, peerId, host }: RowEntry, link: Link): SharedLine {
     const key = `${direction} ${peerId || host}`
     const known = this.#lines.get(key)
@@ -195,11 +197,12 @@ export class LinkTable {
     if (this.#ended.length > MAX_ENDED_ROWS) this.#ended.shift()
   }
 
+  /** Returns whether several nodes have this host, so that it does not identify a peer. */
   #isShared(host: string): boolean {
     return host === normalHost(this.#ownHost) || this.#sharedHosts.has(host)
   }
 
-  #index(): void {
+  #rebuildIndexes(): void {
     this.#byHost = new Map()
     this.#byPeerId = new Map()
     this.#sharedHosts = new Set()
@@ -224,6 +227,7 @@ export function normalHost(host: string): string {
   return host.toLowerCase().replace(/^::ffff:(?=\d+\.)/, '')
 }
 
+/** Returns one entry for each peer and direction of a rule. Those that `old` has too keep their counters. */
 function entriesOf(
   classes: readonly LinkClass[],
   old: ReadonlyMap<string, RowEntry> | undefined,

@@ -1,7 +1,6 @@
-// Applies the node's link rules to every connection of a libp2p transport, dialled or accepted.
-//
-// The transports' own idle time-outs would close a connection that a drop has silenced; give tcp()
-// `inboundSocketInactivityTimeout: 0` and `outboundSocketInactivityTimeout: 0`.
+// Applies the node's link rules to every connection of a libp2p transport, dialled or accepted. A *drop* is a rule that
+// lets nothing pass, as in a partition. The transports' own idle time-outs would close a connection that a drop has
+// silenced, so give tcp() `inboundSocketInactivityTimeout: 0` and `outboundSocketInactivityTimeout: 0`.
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Connection, MultiaddrConnection, Transport, Upgrader } from '@libp2p/interface'
 import type { Multiaddr } from '@multiformats/multiaddr'
@@ -38,7 +37,7 @@ export function linkTransport(links: LinkRows, rng: () => number = Math.random):
       links,
       remote: remoteOf(inner.remoteAddr),
       rng,
-      onLinger: connection => admit(lingering, connection, MAX_LINGERING),
+      onLinger: connection => addBounded(lingering, connection, MAX_LINGERING),
       onGone: connection => lingering.delete(connection),
     })
 
@@ -52,9 +51,9 @@ export function linkTransport(links: LinkRows, rng: () => number = Math.random):
   // so it takes none of libp2p's slots for pending connections.
   const established = async (connection: ShapedConnection, signal: AbortSignal | undefined): Promise<void> => {
     if (connection.dropped) {
-      admit(waiting, connection, MAX_WAITING)
+      addBounded(waiting, connection, MAX_WAITING)
       try {
-        await until(connection, links, signal)
+        await untilDropEnds(connection, links, signal)
       } finally {
         waiting.delete(connection)
       }
@@ -118,7 +117,7 @@ export function linkTransport(links: LinkRows, rng: () => number = Math.random):
 }
 
 /** Adds to a bounded set; the oldest connection makes room. */
-function admit(set: Set<ShapedConnection>, connection: ShapedConnection, max: number): void {
+function addBounded(set: Set<ShapedConnection>, connection: ShapedConnection, max: number): void {
   set.add(connection)
   if (set.size <= max) return
   const [oldest] = set
@@ -128,15 +127,15 @@ function admit(set: Set<ShapedConnection>, connection: ShapedConnection, max: nu
 }
 
 /** Resolves when the connection's drop is over; rejects when the connection ends or the signal aborts before. */
-function until(connection: ShapedConnection, links: LinkRows, signal: AbortSignal | undefined): Promise<void> {
+function untilDropEnds(connection: ShapedConnection, links: LinkRows, signal: AbortSignal | undefined): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>()
   const onAbort = (): void => reject(signal?.reason ?? resetError('the attempt was aborted'))
-  const look = (): void => {
+  const checkDrop = (): void => {
     if (connection.dropped) connection.countAttempt()
     else resolve()
   }
-  look()
-  const unsubscribe = links.subscribe(look)
+  checkDrop()
+  const unsubscribe = links.subscribe(checkDrop)
   connection.onTransportClose(() => reject(resetError('the other end gave up before the connection was established')))
   if (signal?.aborted || connection.transportClosed) onAbort()
   signal?.addEventListener('abort', onAbort, { once: true })

@@ -1,4 +1,4 @@
-// Addresses that rules may name, in the canonical spelling of the kernel's sets.
+// Parses the IP addresses that link rules may name, and writes them as the kernel's nftables sets do.
 import { BlockList, isIP, SocketAddress } from 'node:net'
 
 export interface IpAddress {

@@ -1,5 +1,5 @@
-// The link rules of all experiments in one network namespace, with their leases. `KernelLinks` plans the kernel's rules
-// and timeouts from them. Pure: times are arguments.
+// The link rules (*rows*) of all experiments in one network namespace. They end with their experiment's *lease*, unless
+// the runner renews it. `KernelLinks` plans the kernel's rules and timeouts from them. Pure: times are arguments.
 //
 // Requests contain times of the wall clock. They are converted to the monotonic clock once, because setting the wall
 // clock back would otherwise lengthen every lease.
@@ -96,7 +96,7 @@ export class ExperimentRows {
       throw new LeaseRefused('too-many', 'experiment', message)
     }
     const others = [...this.#held].filter(([name]) => name !== experiment).flatMap(([, held]) => held.rows)
-    const members = count(others.map(({ row }) => row)) + count(rows)
+    const members = countPeers(others.map(({ row }) => row)) + countPeers(rows)
     if (members > MAX_MEMBERS) {
       const message = `all rows together would name ${members} peers; ${MAX_MEMBERS} at most`
       throw new LeaseRefused('too-many', 'rows', message)
@@ -172,6 +172,7 @@ export class ExperimentRows {
     return { held: [...this.#held], ended: [...this.#ended] }
   }
 
+  /** Checks that the experiment may have a lease that ends at `until`. @throws LeaseRefused */
   #check(claim: RunClaim, until: number, now: Now): void {
     const { experiment, notAfter } = claim
     if (this.#ended.has(experiment)) {
@@ -191,7 +192,7 @@ export class ExperimentRows {
 
 const monotonic = (wall: number, now: Now): number => now.monotonic + (wall - now.wall)
 
-const count = (rows: readonly LinkRow[]): number =>
+const countPeers = (rows: readonly LinkRow[]): number =>
   rows.reduce((sum, { classes }) => sum + classes.reduce((peers, entry) => peers + entry.peers.length, 0), 0)
 
 function tooLate(field: string, what: string, end: number, { experiment, notAfter }: RunClaim): LeaseRefused {

@@ -1,7 +1,8 @@
 // `KernelLinks` keeps the link rules of one network namespace in force while their leases last, and removes them
 // afterwards. The net agent, the engine agent and the network process of a local testnet each have one for every node.
 // It makes one change at a time. It writes the state file before it changes the kernel, so that a successor can bring
-// the kernel to the state in the file if this process is killed in between.
+// the kernel to the state in the file if this process is killed in between. A *row* is a link rule, and a *part* is one
+// link in one direction of a row (parts.ts).
 
 import type { Link, LinkRow } from '../../api/control/link.ts'
 import { monotonicNow } from '../../foundation/async/alarm.ts'
@@ -115,7 +116,7 @@ export class KernelLinks {
     this.#rows = new ExperimentRows(options, leases)
     this.#numbering = numbering
     this.meters = new KernelLinksMeters(
-      () => this.#held(),
+      () => this.#leaseGauges(),
       () => this.#exclusively(async () => (await this.#rules.read()).meters),
       options.labels,
     )
@@ -214,6 +215,7 @@ export class KernelLinks {
     await this.#exclusively(() => this.#run('nft', ['-f', '-'], gateScript(ports, this.#gateUntil)))
   }
 
+  /** Applies a change of the leases to the kernel, and restores the earlier leases if that fails. */
   async #change(claim: RunClaim, change: (leases: ExperimentRows) => void): Promise<void> {
     await this.#exclusively(async () => {
       const before = this.#rows.state()
@@ -266,6 +268,7 @@ export class KernelLinks {
     })
   }
 
+  /** Schedules the next `#sync`, which removes the link rules that have ended by then. */
   #sweepAfter(ms: number): void {
     this.#keeper.keep('rules', undefined, monotonicNow() + ms)
   }
@@ -285,11 +288,12 @@ export class KernelLinks {
     })
   }
 
-  #held(): { rows: number; until: number } {
+  #leaseGauges(): { rows: number; until: number } {
     const ends = this.#rows.state().held.map(([, { untilWall }]) => untilWall)
     return { rows: this.#reported.length, until: Math.max(0, ...ends) }
   }
 
+  /** Stores the final report of a link rule, and drops the oldest reports beyond the limits. */
   #remember(experiment: string, row: RowReport): void {
     const key = rowKey(experiment, row.id)
     this.#ended.delete(key)
@@ -311,6 +315,7 @@ export class KernelLinks {
     return { now: now().wall, until: this.#rows.until(experiment), rows: [...rows, ...ended.map(({ row }) => row)] }
   }
 
+  /** Runs `work` after all earlier work has ended. @throws Busy if too much is waiting, or after `stop`. */
   async #exclusively<T>(work: () => Promise<T>): Promise<T> {
     if (this.#stopped) throw new Busy('the agent has stopped')
     if (this.#waiting >= MAX_WAITING) throw new Busy(`${MAX_WAITING} requests are already waiting`)

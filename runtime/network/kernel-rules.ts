@@ -1,4 +1,5 @@
 // Writes a `KernelPlan` into the nftables rules and the schedulers of one network namespace, and reads their counters.
+// A *part* is one link in one direction of a link rule (parts.ts), and a *scheduler* is a qdisc of `tc`.
 import { required } from '../../foundation/required.ts'
 import { KernelRefused, type RunTool } from './kernel.ts'
 import {
@@ -15,7 +16,7 @@ import type { Part } from './parts.ts'
 import { type KernelPlan, noNumbers, planKernel } from './plan.ts'
 import { devices, prepareSchedulers, qdiscsOf } from './traffic-control/schedulers.ts'
 
-/** What a part did to the traffic with one peer. */
+/** The packets with one peer that a part has matched (`met`), and those of them that its loss has dropped (`lost`). */
 export interface LinkCount {
   readonly met: Count
   readonly lost: Count
@@ -105,6 +106,7 @@ export class KernelRules {
     return { counts, meters }
   }
 
+  /** Writes the plan into the nftables table. If the structure is unchanged, it only renews the members of the maps. */
   async #write(plan: KernelPlan, clock: () => number): Promise<void> {
     if (plan.parts.length === 0) {
       await transact(this.#run, REMOVE_TABLE)

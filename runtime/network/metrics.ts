@@ -1,5 +1,5 @@
-// The metrics of the kernel links, which the net agent serves (api/metrics/agent.ts). /metrics needs no token, so they
-// contain only numbers and the names of nodes.
+// The metrics of the link rules in the kernel, which the net agent serves (api/metrics/agent.ts). /metrics needs no
+// token, so they contain only numbers and the names of nodes.
 import { AggregatorRegistry } from 'prom-client'
 import { agentMetrics } from '../../api/metrics/agent.ts'
 import { type MetricsRegistry, registerMetrics } from '../../foundation/metrics/metrics-registry.ts'

@@ -1,6 +1,6 @@
 // Unpacks the link rules that the net agent gets for large testnets. A rule with many peers has a digest in place of
 // its list of classes. The field `packed` contains the list in the format of api/observing/compact.ts. It is left out
-// once the net agent has the list, which keeps renewals small.
+// once the net agent has the list, which keeps renewals small. A *class* is a list of peers that get the same link.
 import { z } from 'zod'
 import { namedClassesSchema } from '../../api/observing/compact.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'

@@ -1,4 +1,6 @@
-// The desired state of the kernel, with numbers for all parts. nft-script.ts and tc-commands.ts turn it into commands.
+// Computes the state that the kernel should have for a node's link rules. It consists of *parts* (one link in one
+// direction of a rule, see parts.ts) and of the `tc` classes that delay and limit packets (steering.ts). Each gets a
+// number for its name in the kernel. nft-script.ts and tc-commands.ts turn the plan into commands.
 
 import { required } from '../../foundation/required.ts'
 import { type Steering, steer } from './nftables/steering.ts'

@@ -1,4 +1,5 @@
-// Measures how late timers fire, which shows that the event loop or the machine was busy.
+// Measures how late timers fire, which shows that the event loop or the machine was busy. It sets one timer after
+// another, and remembers the delay of each recent firing (a *tick*).
 
 import { lateness } from '../../api/observing/observation.ts'
 

@@ -57,6 +57,10 @@ export class Observer {
     this.#reorgs = { count: 0, deepest: 0 }
   }
 
+  /**
+   * Reports an imported block. `from` is its sender: `self` for an own block, and `sync:…` for one that a sync has
+   * fetched. `receivedAt` is in milliseconds since the epoch.
+   */
   block(
     record: ProducedBlock & { readonly parent: string; readonly timestamp: number } & ValidatorReports,
     transactions: number,

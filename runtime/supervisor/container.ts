@@ -1,4 +1,5 @@
-// What the node supervisor in a pod reads from its container, and the files that it leaves there.
+// Helpers for the node supervisor in a pod or a container: the termination log, the watch for out-of-memory kills,
+// small state files in the node's folder, and the forwarding of the node's output.
 
 import type { ChildProcess } from 'node:child_process'
 import {

@@ -122,6 +122,7 @@ export class NodeHold {
     }
   }
 
+  /** Records the hold, and sets the time at which it ends by itself. */
   #enter(state: HoldState, until?: number): void {
     this.#leases.keep(HOLD, state, this.#moves.endsElsewhere ? undefined : until)
   }

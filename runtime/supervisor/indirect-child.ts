@@ -1,4 +1,6 @@
-// A program that a tracer or a keeper starts for us, with the events of a ChildProcess.
+// Represents a program that another process starts on our behalf, with the events of a ChildProcess. That process is
+// the tracer (tracer-programs.ts), or the keeper in another container (containers/keeper.ts). The code that talks to it
+// reports what happens through `started`, `failed` and `ended`.
 
 import { EventEmitter } from 'node:events'
 import type { Socket } from 'node:net'

@@ -1,4 +1,5 @@
-// The file that passes an order for maintenance from one process of a node to the next, which writes its report there.
+// The file that passes a maintenance order (api/control/maintenance.ts) from one process of a node to the next. The
+// next process carries the order out, and writes its report into the same file.
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { z } from 'zod'

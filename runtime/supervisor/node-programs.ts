@@ -1,5 +1,6 @@
-// The programs of a client, each under a `NodeSupervisor`. This file decides only what depends on several of them:
-// their order, and whether one has ended because a fault took another from it.
+// Runs the programs of a client that has several, each under its own `NodeSupervisor`, and applies the faults on single
+// programs. It decides only what depends on several of them: their order, and whether one has exited because a fault
+// took away another that it needs.
 
 import type { HostFault, ProcessFault } from '../../api/control/host-faults.ts'
 import type { ProcessExit } from '../../api/observing/node-exit.ts'
@@ -13,7 +14,10 @@ import type { ProgramLife } from './program-life.ts'
  * If a process exits within this time after a fault on another process has ended, that fault still counts as the cause.
  */
 const NOTICED_WITHIN_MS = 3_000
-/** The key of a cut in `#backAt`. It is no process's name, because a cut acts on both of its ends. */
+/**
+ * The key in `#backAt` for a *cut*, a fault that blocks the traffic between two processes. It is no process's name,
+ * because a cut acts on both.
+ */
 const CUT = ''
 
 export interface ClientEnd extends Partial<ProcessExit> {
@@ -59,7 +63,7 @@ export class NodePrograms {
     for (const name of parts.names) {
       const program: Program = new NodeSupervisor({
         begin: () => parts.begin(name),
-        onCrash: (exit, life, wasRunning) => this.#takeCrash(name, exit, life, wasRunning),
+        onCrash: (exit, life, wasRunning) => this.#onCrash(name, exit, life, wasRunning),
       })
       this.#programs.set(name, program)
     }
@@ -110,7 +114,7 @@ export class NodePrograms {
     this.#faults = faults
     this.#restarted = this.#restarted.intersection(new Set(faults.map(({ id }) => id)))
     if (faults.some(({ does }) => does === 'cut')) this.#backAt.set(CUT, Infinity)
-    else this.#giveBack(CUT)
+    else this.#markAvailable(CUT)
     this.#reconcileSoon()
   }
 
@@ -119,7 +123,11 @@ export class NodePrograms {
     return this.#parts.untilListening(name, () => program.life !== undefined)
   }
 
-  #takeCrash(name: string, exit: ProcessExit, { startedAt }: ProgramLife, wasRunning: boolean): void {
+  /**
+   * Handles an unrequested exit. If a fault on another process explains it, it is only reported. Otherwise the whole
+   * client ends.
+   */
+  #onCrash(name: string, exit: ProcessExit, { startedAt }: ProgramLife, wasRunning: boolean): void {
     if (this.#state === 'down') return
     const isConsequence = this.#backAt
       .entries()
@@ -152,11 +160,12 @@ export class NodePrograms {
     })
   }
 
+  /** Kills, stops or pauses the program, as the faults in force ask. */
   async #disturb(name: string, program: Program): Promise<void> {
-    const restarts = this.#on(name, 'restart').filter(({ id }) => !this.#restarted.has(id))
+    const restarts = this.#faultsOn(name, 'restart').filter(({ id }) => !this.#restarted.has(id))
     for (const { id } of restarts) this.#restarted.add(id)
-    const kills = this.#on(name, 'kill').length > 0
-    const pauses = this.#on(name, 'pause').length > 0
+    const kills = this.#faultsOn(name, 'kill').length > 0
+    const pauses = this.#faultsOn(name, 'pause').length > 0
     const { life } = program
     if (!life || !(kills || pauses || restarts.length > 0)) return
     this.#backAt.set(name, Infinity)
@@ -164,7 +173,7 @@ export class NodePrograms {
       await program.act(kills ? 'kill' : 'halt', { graceMs: this.#parts.stopTimeoutMs })
       const exit = required(program.exits[0], 'the exit of process', name)
       // The process had already crashed before the fault, and only its output was still open.
-      if (!exit.sent) return this.#takeCrash(name, exit, life, true)
+      if (!exit.sent) return this.#onCrash(name, exit, life, true)
       this.#reportExit(name, { ...exit, askedBy: 'experiment' })
       return this.#report(name, kills ? 'killed' : 'stopped')
     }
@@ -172,27 +181,28 @@ export class NodePrograms {
     if (pid !== null && !runningThreads && program.status.state === 'paused') this.#report(name, 'paused')
   }
 
+  /** Starts or resumes the program if no fault keeps it down or paused any more. */
   async #restore(name: string, program: Program): Promise<void> {
-    if (this.#on(name, 'kill').length > 0) return
+    if (this.#faultsOn(name, 'kill').length > 0) return
     const { state } = program.status
     // A process that has exited because it lost another one restarts only when no process is missing.
     if (state === 'killed' || (state === 'waiting' && this.#faults.every(({ does }) => does === 'restart'))) {
       await this.#launch(name, program)
       if (program.life) this.#report(name, 'started')
     }
-    if (this.#on(name, 'pause').length > 0) return
+    if (this.#faultsOn(name, 'pause').length > 0) return
     if (state === 'paused') {
       await program.act('resume')
       this.#report(name, 'resumed')
     }
-    this.#giveBack(name)
+    this.#markAvailable(name)
   }
 
-  #giveBack(name: string): void {
+  #markAvailable(name: string): void {
     if (this.#backAt.get(name) === Infinity) this.#backAt.set(name, Date.now())
   }
 
-  #on(name: string, does: ProcessFault['does']): ProcessFault[] {
+  #faultsOn(name: string, does: ProcessFault['does']): ProcessFault[] {
     return this.#faults.filter(fault => fault.name === name && fault.does === does)
   }
 

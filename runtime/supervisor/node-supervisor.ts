@@ -1,6 +1,7 @@
 // The *node supervisor* starts, stops, kills, pauses and restarts a node or one of its programs, and reports how it has
 // ended. It is the same for built-in nodes, clients, services and their commands. On one machine it runs beside the
-// node, and in a pod or a container it runs in the first process (pod-supervisor.ts). See ADR 23.
+// node, and in a pod or a container it runs in the first process (pod-supervisor.ts). See ADR 23. A *life* is one run
+// of the process, from a start to its end.
 
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -163,10 +164,10 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
       if (dataDir) mkdirSync(dataDir, { recursive: true, mode: 0o700 })
       this.#life = this.#running = this.#site.begin(this.status.build)
       this.#exited = this.#watch(this.#life)
-      this.#set('running')
+      this.#setState('running')
     } catch (error) {
       if (onCrash) throw error
-      this.#set('failed', (error as Error).message)
+      this.#setState('failed', (error as Error).message)
     }
   }
 
@@ -175,9 +176,9 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     this.#isOver = true
     this.#leases.forget('build')
     this.#hold.stop()
-    this.#release()
+    this.#cancelRestarts()
     await this.#end('user', force ? 0 : STOP_GRACE_MS + (this.#site.stopTimeoutMs ?? 0))
-    if (this.#state !== 'failed') this.#set('stopped')
+    if (this.#state !== 'failed') this.#setState('stopped')
   }
 
   /**
@@ -239,7 +240,7 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
   async #freeze(until: number | undefined): Promise<ProcessAct> {
     const life = this.#life
     const pid = this.#state === 'paused' ? null : this.pid
-    if (pid !== null) this.#set('paused')
+    if (pid !== null) this.#setState('paused')
     this.#cancelWake?.()
     if (this.#state !== 'paused') this.#hold.forget()
     if (this.pid === null) return { pid }
@@ -252,7 +253,7 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     if (this.#state !== 'paused') return
     this.#cancelWake?.()
     this.#running?.resume()
-    this.#set('running')
+    this.#setState('running')
   }
 
   /** The time for a shutdown. A kill at its end fails the run, so the built-in node gets as long as a client does. */
@@ -260,16 +261,19 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     return Math.max(USUAL_STOP_TIMEOUT_MS, STOP_GRACE_MS + (this.#site.stopTimeoutMs ?? 0))
   }
 
+  /**
+   * Ends the process for a kill, a halt or a restart. It then applies the action's other build, wipe or loss of data.
+   */
   async #takeDown(
     action: EndingAction,
     { byHand, graceMs, wipe, loss, build, until }: ActionOptions,
   ): Promise<ProcessAct> {
     const { pid } = this
     const began = Date.now()
-    this.#release()
+    this.#cancelRestarts()
     await this.#end(byHand ? 'user' : 'experiment', action === 'kill' ? 0 : (graceMs ?? this.#graceMs))
     if (this.#isOver) return { pid }
-    if (action !== 'restart') this.#set('killed')
+    if (action !== 'restart') this.#setState('killed')
     // The time of another build counts from the end of the shutdown.
     if (build) this.setBuild(build, until && until + (Date.now() - began))
     if (wipe) this.#wipe()
@@ -287,7 +291,7 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
   }
 
   /** Cancels all that would start or continue the process. */
-  #release(): void {
+  #cancelRestarts(): void {
     this.#isWanted = false
     clearTimeout(this.#restartTimer)
     this.#cancelWake?.()
@@ -328,7 +332,7 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     this.reportEnd = () => {
       if (this.#life !== life) return
       this.#life = this.#request = undefined
-      if (hasCrashed || request) this.#report(life, end, request, hasCrashed)
+      if (hasCrashed || request) this.#handleExit(life, end, request, hasCrashed)
     }
     await life.closed.then(this.reportEnd)
   }
@@ -343,7 +347,8 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     return isKilled && oomKills() > this.#oomKillsAtStart ? memoryExit(at, { isMachineShort: true }) : undefined
   }
 
-  #report(life: Life, whole: LifeEnd, request: EndRequest | undefined, hasCrashed: boolean): void {
+  /** Reports how a life has ended. After a crash it schedules the restart, or gives the node up. */
+  #handleExit(life: Life, whole: LifeEnd, request: EndRequest | undefined, hasCrashed: boolean): void {
     const { failure, ...end } = whole
     const { at, code, signal } = end
     const lines = this.#site.lastLines?.() ?? []
@@ -355,7 +360,7 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     this.#site.onExits?.(this.exits, at, request?.askedBy)
     if (!hasCrashed || !this.#isWanted) return
     if (this.#site.onCrash) {
-      this.#set('waiting')
+      this.#setState('waiting')
       this.#site.onCrash(required(this.exits[0], 'the exit of the program'), life, failure === undefined)
       return
     }
@@ -371,17 +376,17 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     this.#crashes = [...this.#crashes.filter(earlier => at - earlier < CRASH_WINDOW_MS), at]
     if (decision.kind === 'give-up') {
       const explained = ofClient ?? words?.replace(/^cannot run: /, '')
-      this.#set('failed', (code === EXIT_UNUSABLE && explained) || `${decision.reason} (${how})`)
+      this.#setState('failed', (code === EXIT_UNUSABLE && explained) || `${decision.reason} (${how})`)
       return
     }
-    this.#set('waiting', how)
+    this.#setState('waiting', how)
     this.#restartTimer = setTimeout(() => {
       this.#restarts++
       this.start()
     }, decision.delayMs)
   }
 
-  #set(state: SupervisedState, reason?: string): void {
+  #setState(state: SupervisedState, reason?: string): void {
     this.#state = state
     this.#reason = reason
     this.#site.onStatus?.(this.status)

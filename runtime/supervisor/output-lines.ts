@@ -25,6 +25,7 @@ export class OutputLines {
     this.#parts = parts
   }
 
+  /** Takes the next chunk of the output, and logs the lines that it completes. */
   take(output: string): void {
     const pieces = output.split('\n')
     const rest = required(pieces.pop(), 'the last piece of the output')

@@ -119,6 +119,7 @@ const rootLog = new Log({ write: line => void process.stdout.write(line) })
 
 type PodNode = (dataDir: string) => Pick<ProcessSite, 'begin' | 'lastLines'>
 
+/** Creates the node supervisor, serves its port, and starts the node unless it must wait for the call `start`. */
 async function supervise(
   { name, dataDir, adminToken, listen: { host, http }, client, dataPaths, sharedPaths }: z.infer<typeof settingsSchema>,
   create: PodNode,

@@ -1,6 +1,7 @@
 // A `ProgramGroup` has all programs of one life of a client: its processes, and the commands that prepare and query it.
 // They are paused and killed together. If the machine has the tracer, they are its children, and otherwise those of
-// this process. The *leader* is the tracer, or an idle process in the node's namespaces.
+// this process. The *leader* is the tracer, or an idle process in the node's namespaces. A *life* is one run from a
+// start to its end, and the *tracer* is the native program that injects disk and clock faults.
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { constants } from 'node:os'
@@ -79,7 +80,7 @@ export class ProgramGroup implements NodeLife, NodeProcess {
     const { tracer, enter } = place
     // Without a tracer, an idle process shows the sockets of the namespace.
     const command = 'program' in tracer ? [tracer.program, 'parent'] : enter && ['sh', '-c', 'exec cat <&4 >&4']
-    const leader = command && this.#lead(command)
+    const leader = command && this.#startLeader(command)
     const ask = leader && tracerAt(leader.stdio[4] as Duplex)
     this.#leader = leader
     this.askTracer = 'problem' in tracer ? async () => tracer.problem : required(ask, 'the connection to the tracer')
@@ -167,7 +168,7 @@ export class ProgramGroup implements NodeLife, NodeProcess {
     this.#end({ code, signal: null, client, ...(code === 1 && !client && { isDefect: true }) })
   }
 
-  #lead(command: readonly string[]): ChildProcess {
+  #startLeader(command: readonly string[]): ChildProcess {
     const { enterFirst: enter, nice = 0, env, write, outerPid = pid => pid } = this.#place
     const [program = '', ...args] = commandLine(command, { enter, nice })
     const leader = spawn(program, args, {
@@ -191,6 +192,7 @@ export class ProgramGroup implements NodeLife, NodeProcess {
     return child.once('close', () => this.#children.delete(child))
   }
 
+  /** Ends this life with this result, and kills all of its processes. Later calls do nothing. */
   #end(end: Omit<LifeEnd, 'at'>): void {
     if (this.gone.aborted) return
     this.#killed = processTree(this.roots)

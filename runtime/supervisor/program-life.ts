@@ -1,4 +1,5 @@
-// One life of a single program of a client: passes on what it writes, and gives its signals to its descendants too.
+// One run (a *life*) of a single program of a client, from its start to its end. It copies the program's output into
+// the node's log, and makes sure that a shutdown or a kill also reaches the program's descendants.
 
 import { describeExit, type EndRequest, type ProcessExit, signalsOf } from '../../api/observing/node-exit.ts'
 import { pause } from '../../foundation/async/pause.ts'

@@ -1,4 +1,5 @@
-// Starts programs as children of a node's tracer. native/README.md describes the messages.
+// Starts programs as children of a node's *tracer*, the native program that injects disk and clock faults into its
+// descendants. native/README.md describes the messages.
 import { constants as files, openSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { constants } from 'node:os'
@@ -26,7 +27,7 @@ export class TracerPrograms {
     this.#untilRunning = untilRunning
     createInterface(channel.on('error', () => {}))
       .on('error', () => {})
-      .on('line', line => Promise.try(() => this.#take(line)).catch(onDefect))
+      .on('line', line => Promise.try(() => this.#onMessage(line)).catch(onDefect))
   }
 
   /** Starts a program. `env` is its whole environment. */
@@ -47,10 +48,11 @@ export class TracerPrograms {
   /** Reports all programs as killed. The tracer cannot do that, because it was killed with them. */
   close(): void {
     this.#channel.destroy()
-    for (const id of this.#children.keys()) this.#take(`ended ${id} ${constants.signals.SIGKILL}`)
+    for (const id of this.#children.keys()) this.#onMessage(`ended ${id} ${constants.signals.SIGKILL}`)
   }
 
-  #take(line: string): void {
+  /** Handles one line from the tracer: `started ID PID`, `failed ID ERRNO` or `ended ID STATUS`. */
+  #onMessage(line: string): void {
     const [verb, ...numbers] = line.split(' ')
     const [id = 0, value = 0] = numbers.map(Number)
     const child = this.#children.get(id)

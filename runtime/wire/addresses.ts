@@ -1,4 +1,5 @@
-// Addresses as every stack writes them: multiaddrs, such as `/ip4/10.0.0.1/tcp/4001`.
+// Builds the addresses of nodes. All network stacks of the built-in node write them as multiaddrs, such as
+// `/ip4/10.0.0.1/tcp/4001`.
 import { withNatMark } from '../../api/configs/nat-address.ts'
 import type { NodeConfig } from '../../api/configs/node-config.ts'
 

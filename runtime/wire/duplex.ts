@@ -20,9 +20,9 @@ class ConnectionDuplex extends Duplex {
       const bytes = data.subarray()
       if (!this.push(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength))) this.#pause(true)
     })
-    connection.addEventListener('drain', () => this.#release())
+    connection.addEventListener('drain', () => this.#finishPendingWrite())
     connection.addEventListener('close', ({ error }) => {
-      this.#release()
+      this.#finishPendingWrite()
       if (error) this.destroy(error)
       else if (!this.destroyed) this.push(null)
     })
@@ -61,7 +61,7 @@ class ConnectionDuplex extends Duplex {
     else this.#connection.resume()
   }
 
-  #release(): void {
+  #finishPendingWrite(): void {
     const done = this.#drained
     this.#drained = undefined
     done?.()

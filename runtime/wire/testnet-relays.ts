@@ -1,4 +1,5 @@
-// Carries the connections of a testnet's programs to other testnets, under the link rules of a run.
+// Relays the TCP connections from a testnet's programs to other testnets, so that a run's link rules (*rows*) can delay
+// or cut them.
 
 import { type Duplex, pipeline } from 'node:stream'
 import type { TestnetRelay } from '../../api/testnet/several-testnets.ts'

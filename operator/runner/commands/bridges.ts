@@ -1,4 +1,5 @@
-// The pods that run the commands of bridges.
+// Lets the runner execute the user's commands of a *bridge*, which transfers assets between two testnets. In a cluster,
+// these commands run in a service pod of the bridge.
 
 import { bridgeService } from '../../../api/testnet/bridge.ts'
 import { remoteExec } from '../../../chaos/target/remote-exec.ts'

@@ -1,4 +1,5 @@
-// Starts and deletes the pods in which the steps and checks of a run are executed (ADR 14).
+// Starts and deletes the pods in which the steps and checks of a run are executed (ADR 14). Steps and checks are the
+// user's own commands in an experiment.
 import { randomBytes } from 'node:crypto'
 import { COMMAND_START_MS } from '../../../chaos/model/run-length.ts'
 import { remoteExec } from '../../../chaos/target/remote-exec.ts'
@@ -89,6 +90,7 @@ export class CommandPods {
     )
   }
 
+  /** Creates a pod with this image, waits until it answers, and returns the function that runs commands in it. */
   async #start(image: string): Promise<StartedPod> {
     const { api, writer, runner, experiment, testnet, endsBy, signal } = this.#options
     const adminToken = randomBytes(32).toString('hex')
@@ -123,6 +125,7 @@ export class CommandPods {
     return { pod, exec }
   }
 
+  /** Waits until the pod's command server answers. @throws Error if the pod is lost or does not start in time. */
   async #untilServing(name: ObjectName): Promise<Pod> {
     const { api, signal, stop } = this.#options
     for (const deadline = Date.now() + COMMAND_START_MS; ; await pause(POLL_MS, stop)) {

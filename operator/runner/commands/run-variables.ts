@@ -1,4 +1,5 @@
-// Collects the variables of `trellis env` for the commands of a run in a cluster. Some are known only to the pods.
+// Collects the environment variables for the user's commands in a run in a cluster. They are those that `trellis env`
+// prints, such as URLs and keys. Some values are known only to the running nodes, so this asks their pods.
 
 import { type Endpoints, environmentAt, type ServedBy, type ServedChain } from '../../../api/access.ts'
 import type { ChainVariables } from '../../../api/testnet/bridge.ts'
@@ -17,6 +18,7 @@ import { InvalidInputError, type RunInput, type Secrets } from '../stored.ts'
 const ANSWER_WITHIN_MS = 30_000
 const RETRY_MS = 500
 
+/** One testnet of the run, with its pods. */
 export interface ChainInPods {
   readonly input: RunInput
   readonly secrets: Secrets
@@ -24,7 +26,7 @@ export interface ChainInPods {
   readonly pods: NodePods
 }
 
-/** What the commands on one chain get to know. */
+/** The endpoints and variables that the commands on one chain receive. */
 export interface CommandView {
   /** The keys and passwords among the variables of all chains. */
   readonly secrets: readonly string[]

@@ -28,8 +28,9 @@ export function agentClients(pods: NodePods, port: number, notAfter: number): (n
 }
 
 /**
- * Installs a *gate* in every pod, including pods that come later. With the gate, a sidecar holds back the peers of a
- * starting client. It never rejects, because a client that starts without a gate says so in the record.
+ * Installs a *gate* in every pod, including pods that come later. A gate is a set of nftables rules with which a
+ * sidecar blocks the peers of a client while that client starts. It never rejects, because a client that starts without
+ * a gate says so in the record.
  */
 export async function installGates(
   { nodes }: Pick<ExpandedTestnet, 'nodes'>,

@@ -1,4 +1,5 @@
-// The present addresses of a testnet's pods, kept up to date by a watch.
+// Watches the pods of a testnet for the runner, and keeps the present address of each node. The same watch feeds the
+// history of the pods and the list of their images.
 
 import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
 import { processesIn } from '../../../testnet/services.ts'
@@ -31,12 +32,15 @@ export type OnPodLeaving = (node: string, pod: Pod, container?: string) => void
 export type NodePods = Pick<PodAddresses, 'of' | 'onChange' | 'history' | 'images'>
 
 export class PodAddresses {
-  /** The watch of the pods feeds these two as well. */
+  /** The images that the pods have run. */
   readonly images = new PodImages()
+  /** The exits and interruptions of the nodes. */
   readonly history: PodHistory
   readonly #events: Informer<Event>
   readonly #informer: Informer<Pod>
+  /** The name of each node, by the name of its pod. */
   readonly #names: ReadonlyMap<string, string>
+  /** The `namespace/name` of each node's pod, by the name of the node. */
   readonly #keys: ReadonlyMap<string, string>
   readonly #listeners = new Set<(node: string) => void>()
 

@@ -77,7 +77,10 @@ export class PodControl {
     }
   }
 
-  /** Always opens a new connection, because the container may have been replaced. */
+  /**
+   * Connects to the node supervisor, and returns the result of the call that `use` makes. It always opens a new
+   * connection, because the container may have been replaced.
+   */
   async #call(
     node: string,
     use: (calls: RemoteCalls<PodCalls>) => Promise<unknown>,

@@ -126,6 +126,7 @@ export class PodHistory {
     return { interruption, takeBack: this.#undoOf(node, interruption) }
   }
 
+  /** Returns the fields of an interruption that takes the whole pod, which say whether the node's data survives. */
   #lossOf(node: string, pod: Pod | undefined): Pick<Interruption, 'takes' | 'data'> {
     return pod && this.#dataOfSelected ? { takes: 'pod', data: this.#dataOfSelected(node, pod) } : lossOf(pod)
   }
@@ -290,6 +291,7 @@ export class PodHistory {
     if (leaving === undefined || (leaving !== containerID && leaving !== pod.metadata.uid)) this.#close(node, now)
   }
 
+  /** Ends the node's open interruption at `now`, if it has one. */
   #close(node: string, now: number): void {
     const open = this.#open.get(node)
     if (open) open.to = Math.max(open.from, now)

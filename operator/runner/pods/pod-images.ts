@@ -1,4 +1,4 @@
-// Collects the images that the containers of pods have run. Pure.
+// Collects the images and digests that the containers of pods have run, for the record of a run. Pure.
 import { mergeRanImages, type RanImage } from '../../../api/results/ran-images.ts'
 import type { Pod } from '../../runtime/resource.ts'
 import { containersOf } from '../../testnet/observing/pods.ts'

@@ -63,6 +63,7 @@ export function podLinks(network: NodeHosts, signal: AbortSignal) {
       if (row && row.endsAt > Date.now()) await send(row, { signal, timeoutMs: PUT_TIMEOUT_MS })
     }
 
+    /** Sends all rules again, and retries until each has arrived or an address changes once more. */
     async function resendAll(): Promise<void> {
       const change = ++changes
       const due = new Set(rows.keys())
@@ -77,7 +78,7 @@ export function podLinks(network: NodeHosts, signal: AbortSignal) {
     }
 
     network.onChange(moved => {
-      if (moved === node || rows.values().some(row => names(row, moved))) void resendAll()
+      if (moved === node || rows.values().some(row => mentionsNode(row, moved))) void resendAll()
     })
     return {
       async put(row, options) {
@@ -94,5 +95,5 @@ export function podLinks(network: NodeHosts, signal: AbortSignal) {
   }
 }
 
-const names = ({ classes }: LinkRow, node: string): boolean =>
+const mentionsNode = ({ classes }: LinkRow, node: string): boolean =>
   classes.some(({ peers }) => peers.some(({ name }) => name === node))

@@ -74,6 +74,7 @@ export function podNode(
       }
   }
 
+  /** Deletes the node's pod, so that its StatefulSet creates a new one. With `wipe`, it first deletes the data. */
   async function replacePod(wipe = false): Promise<ProcessAct> {
     // The data is wiped while the volume is still mounted.
     const wiped = wipe && (await supervisors.act(node, 'kill', signal, { until: Date.now() + HOLD_MS, wipe }))
@@ -82,7 +83,8 @@ export function podNode(
     return wiped || { pid: last?.pid ?? null }
   }
 
-  async function replace({
+  /** Restarts the node with another image, release or list of arguments. */
+  async function replaceBuild({
     release,
     args,
     image = release && imageIn(node, release),
@@ -94,13 +96,13 @@ export function podNode(
     // to start.
     const terms = changesCommand ? { build: { command, args: words }, until: endsBy } : undefined
     await untilStarted()
-    const swapped = image ? await swap(image, terms) : undefined
+    const swapped = image ? await swapImage(image, terms) : undefined
     return swapped ?? (terms ? await supervisors.act(node, 'restart', signal, terms) : noProcess)
   }
 
   /** Restores the node's own build. It does not wait for a container first, because the other image may never start. */
   async function restore(): Promise<ProcessAct> {
-    const swapped = await swap(null)
+    const swapped = await swapImage(null)
     const restored = await undo('restore')
     return swapped ?? restored
   }
@@ -109,7 +111,7 @@ export function podNode(
    * Gives the pod this image, or its own with null. Returns undefined if it already has that image. `terms` has the
    * other arguments for the client, if any.
    */
-  async function swap(image: string | null, terms?: ActionOptions): Promise<ProcessAct | undefined> {
+  async function swapImage(image: string | null, terms?: ActionOptions): Promise<ProcessAct | undefined> {
     const change = imageChange(node, image)
     if (!change) return undefined
     const old = await supervisors.read(node, signal)
@@ -150,7 +152,7 @@ export function podNode(
       // There is nothing to extend, because in a pod another build lasts until `endsBy` from the start.
       if (action === 'extend-build') return noProcess
       if (how === 'pod') return await replacePod(options.wipe)
-      if (build) return await replace(build)
+      if (build) return await replaceBuild(build)
       await untilStarted()
       return await supervisors.act(node, action, signal, options)
     },

@@ -14,20 +14,21 @@ export class FaultEvents {
   /** `earlier` has the faults that a lost runner has left in the status. Their events are not reported again. */
   constructor(earlier: ExperimentStatus['faults'] = []) {
     for (const { name, state, injected, repetition } of earlier) {
-      if (injected > 0) this.#isNew(name, 'FaultBegan')
-      if (state === 'failed') this.#isNew(name, 'FaultFailed')
-      if (state === 'over' && repetition === undefined) this.#isNew(name, 'FaultEnded')
+      if (injected > 0) this.#markReported(name, 'FaultBegan')
+      if (state === 'failed') this.#markReported(name, 'FaultFailed')
+      if (state === 'over' && repetition === undefined) this.#markReported(name, 'FaultEnded')
     }
   }
 
   /** Returns the events that are due and have not been returned before. */
   take(faults: readonly CountedFault[], { isRunOver = false } = {}): Notice[] {
     return faults.flatMap(fault =>
-      eventsSoFar(fault, isRunOver).filter(({ reason }) => this.#isNew(fault.name, reason)),
+      eventsSoFar(fault, isRunOver).filter(({ reason }) => this.#markReported(fault.name, reason)),
     )
   }
 
-  #isNew(fault: string, reason: string): boolean {
+  /** Marks the event as reported. Returns true if it had not been reported before. */
+  #markReported(fault: string, reason: string): boolean {
     const key = `${fault} ${reason}`
     if (this.#reported.has(key)) return false
     this.#reported.add(key)

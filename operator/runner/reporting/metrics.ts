@@ -14,7 +14,7 @@ export interface RunLabels {
 export class RunnerMeters {
   readonly #registered: MetricsRegistry<typeof runnerMetrics>
   readonly #labels: RunLabels
-  /** When each fault was first put at each node. */
+  /** When each fault was first sent to each node, by the name of the fault and then of the node. */
   readonly #puts = new Map<string, Map<string, number>>()
   readonly #now: () => number
 

@@ -1,5 +1,5 @@
-// The runner's part of the experiment's status. Pure. Every write contains all of it, because omitted fields
-// are removed.
+// Builds the runner's part of the experiment's status, during a run and at its end. Each function returns all fields of
+// that part, because a server-side apply removes the fields that it omits. Pure.
 
 import { MAX_CONDITION_MESSAGE_CHARS } from '../../../api/cluster/conditions.ts'
 import type { ExperimentPhase, ExperimentStatus } from '../../../api/cluster/status.ts'

@@ -1,4 +1,5 @@
-// Writes the runner's part of the experiment's status, one write at a time. A countdown alone causes no write.
+// Writes the runner's part of the experiment's status, one write at a time. A status that equals the last written one
+// is skipped.
 
 import { pause } from '../../../foundation/async/pause.ts'
 import { experiments } from '../../chaos/stored-experiment.ts'
@@ -35,7 +36,7 @@ export class StatusWriter {
   /** Writes the status as soon as possible. A failed write is made up for with the next change. */
   say(status: RunnerStatus): void {
     this.#wanted = status
-    this.#writing ??= this.#run().finally(() => {
+    this.#writing ??= this.#writeUntilCurrent().finally(() => {
       this.#writing = undefined
     })
   }
@@ -47,7 +48,7 @@ export class StatusWriter {
     await withRetry(LAST_WITHIN_MS, this.#signal, () => this.#write(status))
   }
 
-  async #run(): Promise<void> {
+  async #writeUntilCurrent(): Promise<void> {
     while (!this.#over && this.#wanted && JSON.stringify(this.#wanted) !== this.#lastWritten) {
       const status = this.#wanted
       const text = JSON.stringify(status)

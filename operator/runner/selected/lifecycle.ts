@@ -1,6 +1,6 @@
-// Kills, pauses and restarts the nodes in selected pods, through the net agents (ADR 28). Trellis cannot control when a
-// kubelet restarts a container. So a killed node is frozen for the duration of its fault, and gets SIGKILL only at the
-// end.
+// Kills, pauses and restarts the nodes in *selected* pods, which Trellis has not created, through the net agents (ADR
+// 28). Trellis cannot control when a kubelet restarts a container. So a killed node is frozen for the duration of its
+// fault, and gets SIGKILL only at the end.
 
 import type { ProcessAct } from '../../../api/control/node-action.ts'
 import { UNKNOWN_PID } from '../../../api/observing/observation.ts'
@@ -54,6 +54,7 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
       return !last?.isRequested || last.to !== null
     }, CONTAINER_STARTS_WITHIN_MS)
 
+  /** Has the net agent signal the container, and notes the mounts in which the node was writing. */
   async function send(id: string, signal: ContainerOrder['signal']) {
     const report = await clientOf(node).signal({ id, signal, leaseMs: LEASE_MS }, options)
     if (report.processes > 0) pods.writesTo.set(node, report.writesTo)

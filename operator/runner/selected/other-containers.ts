@@ -1,4 +1,6 @@
-// Notes when another container of a selected pod does not run, because the node may depend on it. Pure.
+// Records an interruption when a container beside the node's own stops, because the node may depend on it. This is for
+// *selected* pods, which Trellis has not created. An *interruption* is a time in which the platform, and not a fault,
+// has disturbed a node. Pure.
 import type { Interruption } from '../../../chaos/journal/record.ts'
 import type { Pod } from '../../runtime/resource.ts'
 import { type ContainerStatus, containersOf } from '../../testnet/observing/pods.ts'

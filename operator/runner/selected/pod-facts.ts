@@ -1,4 +1,5 @@
-// Works out what the spec and the status of a selected pod mean for a run. Pure.
+// Works out what the spec and the status of a *selected* pod mean for a run. That is a pod which Trellis has not
+// created, and which a Testnet uses as a node. Pure.
 
 import type { Lacks } from '../../../api/abilities.ts'
 import { memoryExit } from '../../../api/control/out-of-memory.ts'

@@ -133,6 +133,7 @@ export class SelectedPods implements NodePods {
     return pod && asNodePod(pod, this.containerOf(node))
   }
 
+  /** Returns the address of the node's pod, or undefined while it has no pod with an address. */
   of(node: string) {
     const pod = this.#pods.get(node)
     return pod && podAddressOf(pod)
@@ -164,6 +165,7 @@ export class SelectedPods implements NodePods {
     this.#listeners.add(listener)
   }
 
+  /** The Services with a cluster IP that lead to at least one node. */
   get routes(): ServiceRoute[] {
     return this.#services.flatMap(service => {
       const { name } = service.metadata
@@ -215,7 +217,8 @@ export class SelectedPods implements NodePods {
     return pod && nodeContainerName(podSelectionOf(this.groupOf(node)), pod)
   }
 
-  #note(interruption: Interruption): Interruption {
+  /** Adds the interruption to the list if there is room, and returns it in either case. */
+  #addInterruption(interruption: Interruption): Interruption {
     if (this.#interruptions.length < MAX_NODE_ERRORS / (interruption.isRequested ? 4 : 2))
       this.#interruptions.push(interruption)
     return interruption
@@ -237,7 +240,7 @@ export class SelectedPods implements NodePods {
       const address = this.of(node)
       live.delete(uid)
       if (before === pod) continue
-      const view = (of: Pod): Pod => asNodePod(of, this.containerOf(node, of))
+      const view = (whole: Pod): Pod => asNodePod(whole, this.containerOf(node, whole))
       const next = before && [pod, changed].find(each => each?.metadata.uid === before.metadata.uid)
       const isBeingRemoved = next && (isTerminating(next) || next.status?.reason || isDisrupted(next))
       if (next && !isBeingRemoved)
@@ -247,7 +250,7 @@ export class SelectedPods implements NodePods {
       this.history.see(node, pod && view(pod), now)
       if (pod) this.images.note(node, view(pod))
       for (const each of pod ? this.#others.see(node, this.containerOf(node, pod), before, pod, now) : [])
-        this.#note(each)
+        this.#addInterruption(each)
       if (before && before.metadata.uid !== pod?.metadata.uid) {
         this.#options.onLeaving?.(node, before, this.containerOf(node))
         this.#killings.delete(node)
@@ -260,7 +263,7 @@ export class SelectedPods implements NodePods {
     // The pods that are left match the selection, but belong to no node of the run.
     for (const { metadata } of live.values()) {
       const name = metadata.name.slice(-63)
-      if (!this.#interruptions.some(({ node }) => node === name)) this.#note(changeAt(now, name, 'joined'))
+      if (!this.#interruptions.some(({ node }) => node === name)) this.#addInterruption(changeAt(now, name, 'joined'))
     }
   }
 
@@ -295,7 +298,8 @@ export class SelectedPods implements NodePods {
     const isKilled = code === 137 && asked?.sent.includes('SIGKILL')
     const isOutside = asked ? !isKilled && (killing || code === 137) : killing || isOutsideEnd(end, view)
     const crash = isKilled || killing ? undefined : memoryCrashOf(end, view, at)
-    if (isOutside && !crash) return void this.#note({ ...taken, from: Math.min(from, killing?.at ?? from), reasons })
+    if (isOutside && !crash)
+      return void this.#addInterruption({ ...taken, from: Math.min(from, killing?.at ?? from), reasons })
     const exit = describeExit({
       at,
       output,
@@ -307,7 +311,7 @@ export class SelectedPods implements NodePods {
     const asRequested = asked && { askedBy: 'experiment' as const, reason: exit.reason + (asked.remark ?? '') }
     this.history.addExits(node, [crash ?? { ...exit, ...asRequested }])
     // The client is to blame for the crash, but not for the loss of its data, which is recorded as an interruption.
-    if (!asked && taken.data === 'lost') this.#note({ ...taken, from: now, isRequested: true, reasons })
+    if (!asked && taken.data === 'lost') this.#addInterruption({ ...taken, from: now, isRequested: true, reasons })
   }
 
   /**
@@ -327,7 +331,7 @@ export class SelectedPods implements NodePods {
     for (const { node, service, probe: { initialDelaySeconds = 0, periodSeconds = 10 } = {} } of hidden) {
       const message = `Service ${service.metadata.name} lacks \`publishNotReadyAddresses\``
       const terms = { isRequested: true, isRunning: true, from: now - AIM_EVERY_MS, to: now } as const
-      const begin = () => this.#note({ node, ...terms, reasons: [reasonAt(now, 'NotReady', message)] })
+      const begin = () => this.#addInterruption({ node, ...terms, reasons: [reasonAt(now, 'NotReady', message)] })
       const wait = this.#unready.getOrInsertComputed(node, begin)
       if (hidden.length > 1 || now - wait.from <= (initialDelaySeconds + 2 * periodSeconds) * 1_000) wait.to = now
     }

@@ -1,6 +1,7 @@
-// A pod that dials a Service sees only the Service's address, which is translated outside its network. So the rules for
-// a node also name the Services that lead only to it. Behind a shared Service only the dialled end knows its peer. That
-// suffices for a cut, whose rules are at both ends, but any other fault would miss one direction.
+// Extends link rules to pods that dial each other through Kubernetes Services. Such a pod sees only the Service's
+// address, which is translated outside its network. So a rule against a peer also names the Services that lead only to
+// that peer. If a Service leads to several pods, only the pod that accepts the connection knows who is at the other
+// end. That is enough for a partition, which has rules at both ends, but any other fault would miss one direction.
 
 import { type LinkRow, openLink } from '../../../api/control/link.ts'
 import type { FaultStatus } from '../../../api/observing/observation.ts'
@@ -13,6 +14,7 @@ export interface ServiceRoute {
   readonly isShared: boolean
 }
 
+/** In a rule, a Service that leads to several pods appears as a peer whose name has this prefix. */
 const SHARED = 'service.'
 
 /** Adds the addresses of the Services that lead to the peers. */

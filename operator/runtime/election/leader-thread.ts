@@ -1,5 +1,5 @@
-// A `Leader` in a thread of its own, with connections of its own. A plan keeps the main thread busy for a time that
-// grows with the testnet, and the lease must not wait for that.
+// Runs the operator's leader election (`Leader`) in a worker thread with its own connections. Planning a testnet keeps
+// the main thread busy for a time that grows with the testnet, and the renewal of the lease must not wait for that.
 
 import { once } from 'node:events'
 import { extname, join } from 'node:path'
@@ -95,6 +95,7 @@ export class LeaderThread implements Leadership {
     await this.#stop()
   }
 
+  /** Aborts the writes in flight, and returns the error that they get. */
   #endWrites(message: string): NotLeaderError {
     const writes = this.#writes
     const error = new NotLeaderError(message)
@@ -103,6 +104,7 @@ export class LeaderThread implements Leadership {
     return error
   }
 
+  /** Ends this process's leadership permanently, and aborts the writes in flight. */
   #endTerm(message: string): void {
     this.#term.abort(new NotLeaderError(message))
     this.#endWrites(message)

@@ -1,4 +1,5 @@
-// The thread of leader-thread.ts. It competes for the lease until it gets a message, and then releases it and ends.
+// The worker thread in which leader-thread.ts runs the operator's leader election. It competes for the lease until the
+// main thread calls `release` or hangs, and then ends.
 
 import { parentPort, workerData } from 'node:worker_threads'
 import { required } from '../../../foundation/required.ts'

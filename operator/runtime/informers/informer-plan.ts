@@ -1,4 +1,5 @@
-// Decides what an informer does after each list or watch. Pure.
+// Decides whether an informer lists or watches next, and after which pause. An *informer* keeps a local copy (its
+// *store*) of the API server's objects, as in client-go. Pure.
 import { retryDelayMs } from '../../../foundation/async/backoff.ts'
 import type { Rng } from '../../../foundation/math/random.ts'
 import { informerBackoff } from '../backoff.ts'

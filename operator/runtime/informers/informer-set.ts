@@ -1,5 +1,5 @@
 // A set of informers for several resources. Each resource has one informer for all namespaces, or one for each served
-// namespace.
+// namespace. An *informer* keeps a local copy of the API server's objects, as in client-go.
 import type { Api } from '../api.ts'
 import type { ApiResource, KubeObject } from '../resource.ts'
 import { Informer, type InformerNote, type InformerOptions } from './informer.ts'

@@ -136,7 +136,7 @@ export class Informer<T extends KubeObject> {
         if (signal.aborted) return
         // Proxies cut idle streams, so a stream that lasted counts as successful.
         outcome = failure(error, progressed || this.#now() - openedAt >= SHORT_WATCH_MS)
-        if (error instanceof ApiError) this.#refused(error, watching)
+        if (error instanceof ApiError) this.#noteRefusal(error, watching)
       }
       next = planRetry(next.standing, outcome, watching, Math.random)
       if (outcome.kind !== 'listed' && !(outcome.kind === 'ended' && next.delayMs === 0)) {
@@ -149,7 +149,8 @@ export class Informer<T extends KubeObject> {
     }
   }
 
-  #refused({ status, message }: ApiError, watching: boolean): void {
+  /** Records an error answer of the server, which also shows that the connection works. */
+  #noteRefusal({ status, message }: ApiError, watching: boolean): void {
     this.#contactAt = this.#now()
     if (status === 410 || status === 429) return
     this.#problem = message
@@ -158,8 +159,11 @@ export class Informer<T extends KubeObject> {
     if (status === 404 && !watching) for (const key of this.#store.keys()) this.#remove(key)
   }
 
+  /**
+   * Replaces the store's content with a new list. A list that is older than the store counts only with `acceptOlder`.
+   */
   async #list(acceptOlder: boolean, signal: AbortSignal): Promise<StreamResult> {
-    const { items, resourceVersion } = await this.#pages(signal)
+    const { items, resourceVersion } = await this.#fetchAllPages(signal)
     this.#contactAt = this.#now()
     if (isOlderVersion(resourceVersion, this.#cursor) && !acceptOlder) return { kind: 'stale list' }
     const current = new Set(items.map(({ metadata }) => keyOf(metadata)))
@@ -174,7 +178,7 @@ export class Informer<T extends KubeObject> {
     return { kind: 'listed' }
   }
 
-  async #pages(signal: AbortSignal): Promise<{ items: T[]; resourceVersion: string }> {
+  async #fetchAllPages(signal: AbortSignal): Promise<{ items: T[]; resourceVersion: string }> {
     const { selection = {}, pageSize = PAGE_SIZE } = this.#options
     for (let restarts = 0; ; restarts++) {
       try {
@@ -193,6 +197,7 @@ export class Informer<T extends KubeObject> {
     }
   }
 
+  /** Applies the events of one watch to the store, until the server ends it or an event comes out of order. */
   async #watch(signal: AbortSignal, on: { onOpen: () => void; onProgress: () => void }): Promise<StreamResult> {
     const { selection = {}, watchSeconds = WATCH_SECONDS, watchGraceMs = WATCH_GRACE_MS, onNote } = this.#options
     // Spreads the requests of informers that start together.
@@ -215,7 +220,7 @@ export class Informer<T extends KubeObject> {
         onEvent: event => {
           this.#contactAt = this.#now()
           if (disordered) return
-          if (this.#take(event)) return on.onProgress()
+          if (this.#applyEvent(event)) return on.onProgress()
           disordered = true
           stop.abort()
         },
@@ -229,7 +234,7 @@ export class Informer<T extends KubeObject> {
   }
 
   /** Applies the event to the store. Returns false if it is older than the event before it. */
-  #take(event: WatchEvent<T>): boolean {
+  #applyEvent(event: WatchEvent<T>): boolean {
     const version = event.type === 'BOOKMARK' ? event.resourceVersion : event.object.metadata.resourceVersion
     if (version === undefined || isOlderVersion(version, this.#cursor)) return false
     if (event.type === 'DELETED') this.#remove(keyOf(event.object.metadata), event.object)
@@ -238,6 +243,7 @@ export class Informer<T extends KubeObject> {
     return true
   }
 
+  /** Stores the object and reports the change, unless this version is already stored. */
   #put(object: T): void {
     const trimmed = (this.#options.trim ?? (same => same))(withoutManagedFields(object))
     const before = this.#store.get(keyOf(object.metadata))

@@ -1,4 +1,4 @@
-// The objects of an informer, by key and by indexes.
+// An informer's local copy of the API server's objects, which can be looked up by `namespace/name` or by an index.
 import { type KubeObject, keyOf } from '../resource.ts'
 
 /** Returns the values by which the index finds the object; none to leave it out. */

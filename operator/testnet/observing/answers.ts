@@ -1,5 +1,6 @@
-// The nodes' answers of the last two poll rounds. A node counts as silent when it answered in neither, because a single
-// request may be lost. Heads are compared within one round only.
+// Summarizes the statuses that the nodes gave in two of the operator's poll rounds, the latest and an earlier one. A
+// node counts as *silent* when it answered in neither, because a single request may be lost. Heads are compared within
+// one round only.
 import type { NodeStatus } from '../../../api/observing/observation.ts'
 import { headAge, maxLag, type NetworkAnswers } from '../../../testnet/state/convergence.ts'
 import type { Rounds, StatusAnswer } from '../world.ts'

@@ -79,6 +79,7 @@ function selectedPodView(
   return { pod: member?.pod ?? '', machine: pod?.spec?.nodeName ?? '', restarts }
 }
 
+/** Returns the state to show for a node. `finding` is its pod's problem, and `silent` means that it does not answer. */
 function stateOf(
   suspended: boolean,
   pod: Pod | undefined,

@@ -1,5 +1,5 @@
-// Collects a `TestnetWorld` from the informer stores, the node poller and the memory of this process. It sends no
-// requests.
+// Collects a `TestnetWorld`, which is all that the planner needs to know about one testnet. It reads the informer
+// stores, the node poller and the memory of this process, and sends no requests.
 import { randomBytes } from 'node:crypto'
 import { nodeConfigSchema } from '../../../api/configs/node-config.ts'
 import { ADMIN_TOKEN } from '../../build/configuration.ts'
@@ -55,6 +55,7 @@ export interface Sources {
   readonly monotonic: number
 }
 
+/** Returns a new random token for the nodes' administration ports. */
 export const drawToken = (): string => randomBytes(TOKEN_BYTES).toString('base64url')
 
 /** Returns the present state of the testnet's objects, pods and nodes. */

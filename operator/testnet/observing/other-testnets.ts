@@ -1,5 +1,6 @@
-// Finds what a Testnet needs from the other Testnets that it names. It gets no objects until those that it uses are
-// ready. What was read from them stays in its Secret, so that it can restart while they are down (ADR 26).
+// Finds what a Testnet needs from the other Testnets that it names, such as their endpoints. The operator creates no
+// objects for a Testnet until the Testnets that it uses are ready. It keeps the values in the Testnet's Secret, so that
+// the nodes can restart while the other testnets are down (ADR 26).
 
 import { isDeepStrictEqual } from 'node:util'
 import { usableNodeNames } from '../../../api/check/clients/services.ts'
@@ -58,6 +59,7 @@ export async function findOtherTestnets(
   return isDeepStrictEqual(found, world.others) ? world.others : found
 }
 
+/** Returns why a named Testnet is missing or does not fit this one, or undefined if there is no such problem. */
 function whyUnusable(testnet: ValidTestnet, linked: readonly ValidTestnet[]): TestnetWorld['others'] {
   // All Testnets must see one order, so that only the later one reports a name that is taken.
   const all = [testnet, ...linked].sort(byAge).map(testnetDocument)
@@ -77,6 +79,10 @@ function whyUnusable(testnet: ValidTestnet, linked: readonly ValidTestnet[]): Te
   return problems.length > 0 ? { reason: 'Invalid', message: problems.join('; ') } : undefined
 }
 
+/**
+ * Returns the nodes and services that the testnet uses of others, or why it must wait. It reuses the values in the
+ * Secret while they are current, during an experiment, and when the other testnet cannot be read.
+ */
 async function readUsed(
   { testnet, stored, hold }: TestnetWorld,
   linked: readonly ValidTestnet[],

@@ -1,4 +1,5 @@
-// Schedules the rounds in which the operator's watcher reads the nodes of testnets, and keeps the latest ones.
+// Polls the status of each testnet's nodes for the operator, and keeps the latest answers. In one *round*, every node
+// of a testnet is asked once.
 import pLimit from 'p-limit'
 import type { PodTrouble } from '../../../api/cluster/pod-supervisor.ts'
 import type { Branch } from '../../../api/observing/branch.ts'
@@ -106,6 +107,7 @@ export class NodePoller {
   readonly #options: PollerOptions
   readonly #polledTestnets = new Map<string, PolledTestnet>()
   readonly #now: () => number
+  /** Limits the concurrent requests to node supervisors, over all testnets. */
   readonly #limit = pLimit(MAX_STATUS_REQUESTS.inAll)
 
   constructor(options: PollerOptions) {
@@ -127,7 +129,7 @@ export class NodePoller {
       const sooner = following.intervalMs < known.following.intervalMs
       known.following = following
       known.wantedUntil = now + FOLLOW_MS
-      if (sooner || (!known.timer && !known.asking)) this.#arm(key, known)
+      if (sooner || (!known.timer && !known.asking)) this.#scheduleRound(key, known)
       return
     }
     if (this.#polledTestnets.size >= MAX_POLLED_TESTNETS) return
@@ -142,7 +144,7 @@ export class NodePoller {
       asking: false,
     }
     this.#polledTestnets.set(key, entry)
-    this.#arm(key, entry)
+    this.#scheduleRound(key, entry)
   }
 
   forget(key: string): void {
@@ -157,6 +159,7 @@ export class NodePoller {
     await this.#polledTestnets.get(key)?.first.promise
   }
 
+  /** Returns the answers of the latest round, and of an earlier one by which the chain's growth is judged. */
   rounds(key: string): Rounds {
     const history = this.#polledTestnets.get(key)?.history ?? []
     return {
@@ -176,7 +179,8 @@ export class NodePoller {
     return this.#polledTestnets.get(key)?.history.at(-1)?.endedAt
   }
 
-  #arm(key: string, entry: PolledTestnet): void {
+  /** Sets the timer for the testnet's next round, unless a round is in progress. */
+  #scheduleRound(key: string, entry: PolledTestnet): void {
     if (entry.asking) return
     clearTimeout(entry.timer)
     const intervalMs =
@@ -189,14 +193,17 @@ export class NodePoller {
       () => {
         entry.timer = undefined
         if (this.#now() > entry.wantedUntil) this.forget(key)
-        else void this.#round(key, entry)
+        else void this.#runRound(key, entry)
       },
       Math.max(0, inMs),
     )
     entry.timer.unref()
   }
 
-  async #round(key: string, entry: PolledTestnet): Promise<void> {
+  /**
+   * Asks all nodes, and the node supervisors of the unready pods. It stores the answers and schedules the next round.
+   */
+  async #runRound(key: string, entry: PolledTestnet): Promise<void> {
     const { following } = entry
     const { targets } = following
     const began = this.#now()
@@ -219,7 +226,7 @@ export class NodePoller {
     entry.branches = statusBranches(entry.names, statuses)
     const far = entry.history.findLastIndex(({ at }) => at <= began - following.apartMs * NEARLY)
     entry.history.splice(0, Math.max(far, entry.history.length - MAX_ROUNDS, 0))
-    this.#arm(key, entry)
+    this.#scheduleRound(key, entry)
     entry.first.resolve()
     this.#options.onRound(key)
   }

@@ -72,36 +72,37 @@ export class TestnetReadSource implements ReadSource {
   async polled(of: TestnetName): Promise<void> {
     const key = keyOf(of)
     if (this.#poller.observedAt(key) !== undefined) return
-    this.#world(of)
+    this.#observeAndPoll(of)
     await Promise.race([this.#poller.polled(key), delay(FIRST_ROUND_MS, undefined, { ref: false })])
     this.#remembered.delete(key)
   }
 
   nodes(of: TestnetName): readonly NodeView[] | undefined {
-    return this.testnet(of) && this.#seen(of).nodes
+    return this.testnet(of) && this.#cachedView(of).nodes
   }
 
   heads(of: TestnetName): readonly Branch[] | undefined {
-    return this.testnet(of) && this.#seen(of).heads
+    return this.testnet(of) && this.#cachedView(of).heads
   }
 
   subscribe(of: TestnetName, onChange: () => void): () => void {
     const key = keyOf(of)
     const listeners = this.#listeners.get(key) ?? new Set()
     this.#listeners.set(key, listeners.add(onChange))
-    this.#world(of)
+    this.#observeAndPoll(of)
     return () => {
       listeners.delete(onChange)
       if (listeners.size === 0 && this.#listeners.get(key) === listeners) this.#listeners.delete(key)
     }
   }
 
-  #seen(of: TestnetName): CachedView {
+  /** Returns the testnet's nodes and heads, which are computed again when they are older than MAX_AGE_MS. */
+  #cachedView(of: TestnetName): CachedView {
     const key = keyOf(of)
     const at = performance.now()
     const known = this.#remembered.get(key)
     if (known && at - known.at < MAX_AGE_MS) return known
-    const world = this.#world(of)
+    const world = this.#observeAndPoll(of)
     const { planner } = this.#controller
     const seen = world
       ? { at, nodes: planner.nodeViews(world, Date.now()), heads: this.#poller.branches(key) }
@@ -111,7 +112,7 @@ export class TestnetReadSource implements ReadSource {
   }
 
   /** Returns the current state of the testnet, and has its nodes polled for the next FOLLOW_MS. */
-  #world(of: TestnetName): TestnetWorld | undefined {
+  #observeAndPoll(of: TestnetName): TestnetWorld | undefined {
     const key = keyOf(of)
     const world = this.#controller.world(key)
     if (world) this.#poller.follow(key, this.#controller.following(world))

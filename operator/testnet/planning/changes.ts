@@ -47,7 +47,7 @@ export function planChanges(
     return stored !== undefined && isForeign(stored, owner)
   })
   const leftovers = groupsWithLeftovers(world, blueprint)
-  const outdated = world.statefulSets.filter(set => canHaveOtherVolumes(set, objects, world))
+  const outdated = world.statefulSets.filter(set => needsOtherStorageClass(set, objects, world))
   const partitionOf = new Map([...partitions].map(([group, partition]) => [groupObject(testnet, group), partition]))
   const keep = waitsWithTemplates(world, blueprint)
   const apply = objects.flatMap(wanted => {
@@ -119,7 +119,7 @@ function groupsWithLeftovers(
  * Whether the StatefulSet has another StorageClass than the wanted one, and no volume yet. The class of a StatefulSet
  * cannot change, so it is removed with its claims and created again.
  */
-function canHaveOtherVolumes(
+function needsOtherStorageClass(
   set: StatefulSet,
   objects: readonly WantedObject[],
   { claims, pods }: TestnetWorld,
@@ -134,6 +134,7 @@ function canHaveOtherVolumes(
 
 const classOf = ({ spec }: StatefulSet): string | undefined => spec?.volumeClaimTemplates?.[0]?.spec?.storageClassName
 
+/** Returns why the testnet is blocked if objects of another owner have the names that it needs. */
 function nameTaken(foreign: readonly WantedObject[], { testnet, stored }: TestnetWorld): ObjectChanges['blocked'] {
   const [first] = foreign
   if (!first) return undefined
@@ -149,9 +150,9 @@ function nameTaken(foreign: readonly WantedObject[], { testnet, stored }: Testne
     }
   // The operator cannot read the owner of another application's Secret.
   const unowned = kind === resources.secrets.kind ? 'belongs to no Testnet' : 'has no owner'
-  const of = owner ? `belongs to ${owner.kind} ${owner.name}` : unowned
+  const ownership = owner ? `belongs to ${owner.kind} ${owner.name}` : unowned
   return {
     reason: 'NameTaken',
-    message: `${what} ${of} and is left alone. Delete it, or give the testnet or its group another name`,
+    message: `${what} ${ownership} and is left alone. Delete it, or give the testnet or its group another name`,
   }
 }

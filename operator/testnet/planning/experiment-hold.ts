@@ -60,6 +60,7 @@ export class HeldSpecs {
     return { testnet: { ...testnet, spec }, hold: { experiment: name, until, changes } }
   }
 
+  /** Returns the spec to apply during a run that was planned for the JSON spec `planned`, and the changes that wait. */
   #specOf(testnet: ValidTestnet, planned = ''): Pick<HeldSpec, 'spec' | 'changes'> {
     const { uid = '' } = testnet.metadata
     const wanted = testnet.spec

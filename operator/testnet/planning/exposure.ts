@@ -1,5 +1,5 @@
-// The parts of `expose` that depend on the running testnet: the Secrets for applications, and the addresses in
-// the status.
+// Plans the parts of a group's `expose`, which opens it to applications, that depend on the running testnet: the
+// Secrets with its URLs and accounts, the ports of its Service, and the addresses in the status.
 
 import type { ChainAccess } from '../../../api/access.ts'
 import { MAX_EXTERNAL_ADDRESSES, type TestnetStatus } from '../../../api/cluster/status.ts'
@@ -19,7 +19,7 @@ import type { Blueprint } from './blueprint.ts'
 const MAX_REMEMBERED = 1_024
 
 export class ChainAccesses {
-  readonly #known = new RecentMap<string, { readonly of: string; readonly access: ChainAccess }>(MAX_REMEMBERED)
+  readonly #known = new RecentMap<string, { readonly key: string; readonly access: ChainAccess }>(MAX_REMEMBERED)
 
   /**
    * Returns the chain's accounts and parameters for the Secrets. It returns undefined while no node answers, because
@@ -31,11 +31,11 @@ export class ChainAccesses {
     if (answers.length === 0) return undefined
     const reported = answers.find(({ parameters }) => parameters)?.parameters ?? {}
     const { uid = '' } = metadata
-    const of = JSON.stringify([spec.groups[0]?.client, reported])
+    const key = JSON.stringify([spec.groups[0]?.client, reported])
     const known = this.#known.get(uid)
-    if (known?.of === of) return known.access
+    if (known?.key === key) return known.access
     const access = await chainAccess(testnetDocument({ metadata, spec }), reported)
-    this.#known.set(uid, { of, access })
+    this.#known.set(uid, { key, access })
     return access
   }
 }

@@ -1,4 +1,5 @@
-// Decides which ConfigMaps and Secrets of earlier revisions are still needed. Pure.
+// Decides which ConfigMaps and Secrets of earlier revisions are still needed, so that the operator deletes only the
+// others. A *revision* is one version of a group's settings, and has its own ConfigMap and Secret. Pure.
 import { GROUP_LABEL } from '../../build/names.ts'
 import { type KubeObject, type Pod, resources, type StatefulSet } from '../../runtime/resource.ts'
 import { isObserved, podsOf, revisionOf } from '../observing/pods.ts'

@@ -1,5 +1,6 @@
-// Plans the writes for a Testnet. Pure: the same world gives the same plan, and after its writes the next plan
-// is empty.
+// Plans the writes to the API server for a Testnet. The *world* is the observed state of the cluster, and the
+// *blueprint* has the objects that the Testnet should have. Pure: the same world gives the same plan, and after its
+// writes the next plan is empty.
 
 import { type Condition, SAME_BUILD, testnetConditions } from '../../../api/cluster/conditions.ts'
 import { AIM_EVERY_MS } from '../../../api/cluster/pod-members.ts'
@@ -165,6 +166,7 @@ interface Decision {
   readonly changes: ObjectChanges
 }
 
+/** Returns the Testnet's conditions, from `Provisioned` to those that report its progress. */
 function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }: Decision, now: number): Condition[] {
   const { metadata, spec, status } = world.testnet
   const desired = seen.groups.reduce((total, { replicas }) => total + replicas, 0)
@@ -227,7 +229,7 @@ function buildConditions({ testnet, rounds, hold }: TestnetWorld, build: string 
   return withConditions(status?.conditions ?? [], [condition], metadata.generation ?? 0, now)
 }
 
-/** Returns the hold with all changes that wait; undefined when none does. */
+/** Returns the running experiment with all changes that must wait for its end, or undefined if no change waits. */
 function holdOf(world: TestnetWorld, blueprint: Blueprint): TestnetWorld['hold'] {
   if (!world.hold) return undefined
   const ofOperator = waitsWithTemplates(world, blueprint) ? ['new image or settings of the operator'] : []

@@ -1,4 +1,5 @@
-// Reads from a testnet's pods what `trellis env` shows, for the pods of other testnets and for a runner.
+// Asks a testnet's pods for the endpoints and chain parameters that `trellis env` shows. The operator passes them to
+// the pods of other testnets, and a runner passes them to the user's commands.
 
 import pLimit from 'p-limit'
 import type { ServedChain } from '../../../api/access.ts'

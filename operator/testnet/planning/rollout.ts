@@ -84,7 +84,7 @@ export function rollOut(groups: readonly RolloutGroup[], chain: ChainHealth, now
   const total = sum(states, ({ replicas }) => replicas)
   if (rolling.length === 0) return { partitions, replace, progress: undefined }
 
-  const waitsFor = obstacle(states, chain, now)
+  const waitsFor = whatStepWaitsFor(states, chain, now)
   // Groups are updated from the last to the first, like their nodes, because bootstrap nodes usually come first.
   const next = rolling.findLast(({ from }) => from > 0)
   if (waitsFor === undefined && next) {
@@ -92,28 +92,31 @@ export function rollOut(groups: readonly RolloutGroup[], chain: ChainHealth, now
     const updated = sum(rolling, state => state.updated.size)
     partitions.set(next.name, Math.max(0, next.from - Math.max(1, Math.min(updated, share))))
   }
-  const overdue = waitsFor !== undefined && now - Math.max(lastMove(states), changedAt) > patience(chain)
-  const isActing = replace.length > 0 || states.some(({ stored, template }) => stored && !isTakenUp(stored, template))
+  const overdue = waitsFor !== undefined && now - Math.max(lastMove(states), changedAt) > patienceMs(chain)
+  const isActing =
+    replace.length > 0 || states.some(({ stored, template }) => stored && !hasObservedTemplate(stored, template))
   const updated = sum(states, state => state.updated.size)
   return { partitions, replace, progress: { updated, total, waitsFor, overdue, isActing } }
 }
 
 const none: ReadonlySet<Pod> = new Set()
 
-const isOf = (template: string, stored: StatefulSet | undefined): stored is StatefulSet =>
+const hasTemplate = (template: string, stored: StatefulSet | undefined): stored is StatefulSet =>
   stored?.metadata.annotations?.[TEMPLATE_ANNOTATION] === template
 
-const isTakenUp = (stored: StatefulSet, template: string): boolean => isOf(template, stored) && isObserved(stored)
+const hasObservedTemplate = (stored: StatefulSet, template: string): boolean =>
+  hasTemplate(template, stored) && isObserved(stored)
 
 const partitionOf = ({ spec }: StatefulSet): number => spec?.updateStrategy?.rollingUpdate?.partition ?? 0
 
+/** Reads from a group's StatefulSet and pods whether the group is in a rollout, and how far that has come. */
 function groupRolloutOf(group: RolloutGroup): GroupRollout {
   const { stored, replicas, template } = group
   const pods = group.pods.filter(pod => ordinalOf(pod) < replicas)
   // No pod runs: the testnet or the group is new, suspended or being resumed.
   if (replicas === 0 || (stored?.spec?.replicas ?? 0) === 0)
     return { ...group, pods, from: 0, updated: none, rolling: false }
-  if (!isOf(template, stored)) {
+  if (!hasTemplate(template, stored)) {
     // Pods above the highest ready one may be replaced at once: they do not work, and the new template may fix them.
     const from = Math.max(-1, ...pods.filter(isReady).map(ordinalOf)) + 1
     return { ...group, pods, from, updated: none, rolling: true }
@@ -133,7 +136,7 @@ function groupRolloutOf(group: RolloutGroup): GroupRollout {
 }
 
 /** Returns what the next step has to wait for, or undefined if it can be made now. */
-function obstacle(states: readonly GroupRollout[], chain: ChainHealth, now: number): string | undefined {
+function whatStepWaitsFor(states: readonly GroupRollout[], chain: ChainHealth, now: number): string | undefined {
   const unseen = states.find(({ stored }) => stored && !isObserved(stored))
   if (unseen) return `the StatefulSet of group ${unseen.name} to be processed by its controller`
   const made = states.flatMap(({ rolling, updated }) => (rolling ? [...updated].map(madeAt) : []))
@@ -144,13 +147,14 @@ function obstacle(states: readonly GroupRollout[], chain: ChainHealth, now: numb
   }
   if (chain.split !== undefined) return chain.split
   // A chain that stood still before the rollout began does not delay it: the new revision may fix it.
-  const stoodStill = Number.isFinite(chain.headAgeMs) && now - chain.headAgeMs < began - patience(chain)
+  const stoodStill = Number.isFinite(chain.headAgeMs) && now - chain.headAgeMs < began - patienceMs(chain)
   if (chain.still !== undefined && !stoodStill) return chain.still
   // Kubernetes drops fractions of a second.
   const settled = Math.max(0, ...states.flatMap(({ pods }) => pods.filter(isReady).map(readinessSince))) + 1_000
   return (chain.earlierAt ?? 0) < settled ? 'the height to advance since the last step' : undefined
 }
 
+/** Returns which node of the group the next step waits for, and for what. `began` is when the rollout began. */
 function missingNode(
   { name, replicas, from, rolling, pods, updated }: GroupRollout,
   began: number,
@@ -173,7 +177,7 @@ function missingNode(
  * Returns the unready pods that should have the wanted revision but have an older one. They can be removed immediately.
  */
 function leftBehind({ stored, from, pods, template, updated }: GroupRollout): Pod[] {
-  if (!isOf(template, stored) || !isObserved(stored) || partitionOf(stored) !== from) return []
+  if (!hasTemplate(template, stored) || !isObserved(stored) || partitionOf(stored) !== from) return []
   return pods
     .filter(pod => ordinalOf(pod) >= from && !updated.has(pod) && !isTerminating(pod) && !isReady(pod))
     .sort((a, b) => ordinalOf(b) - ordinalOf(a))
@@ -186,7 +190,8 @@ const lastMove = (states: readonly GroupRollout[]): number =>
     ...states.flatMap(({ pods }) => pods.flatMap(pod => [madeAt(pod), isReady(pod) ? readinessSince(pod) : 0])),
   )
 
-const patience = ({ blockIntervalMs }: ChainHealth): number => Math.max(PATIENCE_MS, PATIENCE_BLOCKS * blockIntervalMs)
+const patienceMs = ({ blockIntervalMs }: ChainHealth): number =>
+  Math.max(PATIENCE_MS, PATIENCE_BLOCKS * blockIntervalMs)
 
 const sum = <T>(items: readonly T[], of: (item: T) => number): number =>
   items.reduce((total, item) => total + of(item), 0)

@@ -1,5 +1,6 @@
-// Keeps a testnet's jumps of the time in its ConfigMap, from which every new pod gets them (ADR 19). The runner sends a
-// jump only to the pods that exist, so the operator learns of it from the statuses of the nodes. Pure.
+// Stores a testnet's time jumps in its ConfigMap, from which every new pod gets them (ADR 19). A *jump* moves the
+// clocks of all nodes ahead for good. The runner sends a jump only to the pods that exist, so the operator learns of it
+// from the statuses of the nodes. Pure.
 
 import { PORTABLE_HOST_FILES } from '../../../api/configs/host-folder.ts'
 import { mergeJumps, timeJumpsSchema } from '../../../api/control/time-jumps.ts'

@@ -1,4 +1,5 @@
-// Assesses what was observed: the state of each group's pods, and of the chain by the nodes' answers.
+// Works out for the planner which nodes of each group are ready, and whether the chain is healthy according to the
+// nodes' answers. The *world* is the observed state of the cluster, and the *blueprint* is what should exist.
 
 import { isHonest } from '../../../api/control/attack.ts'
 import type { JoinTime } from '../../../api/testnet/join-time.ts'
@@ -42,10 +43,12 @@ export function assess(world: TestnetWorld, { groups, owner, expanded }: Bluepri
     groups.flatMap(expected).flatMap(node => (readyPods.has(servingPodName(name, node)) ? node.name : [])),
   )
   for (const node of world.attachment?.unsettled ?? []) readyNodes.delete(node)
-  const aside = new Set(groups.flatMap(group => (followsChain(group) ? [] : group.nodes.map(node => node.name))))
+  const notFollowingChain = new Set(
+    groups.flatMap(group => (followsChain(group) ? [] : group.nodes.map(node => node.name))),
+  )
   const answersAmong = (some: readonly string[], heard: Rounds): PollAnswers =>
     answersOf(
-      some.filter(node => !aside.has(node)),
+      some.filter(node => !notFollowingChain.has(node)),
       heard,
       intervalUnderLoadMs(expanded),
       now,

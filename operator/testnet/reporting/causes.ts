@@ -52,6 +52,7 @@ interface ObjectProblem {
   readonly finding: PodProblem
 }
 
+/** Returns a problem for each object that the API server has refused. */
 function refused({ refusals, testnet }: CauseInput): ObjectProblem[] {
   return refusals.map(({ kind, name, status, message }) => {
     const place = placeOf(testnet, kind, name, message)
@@ -76,6 +77,7 @@ const noGatewayApi = (place = '`expose.httpRoute`'): PodProblem => ({
   fix: `Install its definitions, or remove ${place}`,
 })
 
+/** Returns a problem for each StatefulSet whose controller could not create all of its pods. */
 function notCreated(input: CauseInput, now: number): ObjectProblem[] {
   return input.statefulSets.flatMap(set => {
     const missing = missingPods(set, input)
@@ -151,13 +153,13 @@ export function findingsByPod(
       lostMachines,
       now,
     }
-    const finding = firstOf(view)
+    const finding = firstProblemOf(view)
     if (finding) findings.set(pod.metadata.name, finding)
   }
   return findings
 }
 
-function firstOf(view: PodView): PodProblem | undefined {
+function firstProblemOf(view: PodView): PodProblem | undefined {
   for (const check of checks) {
     const finding = check(view)
     if (finding) return finding
@@ -188,6 +190,7 @@ function evicted({ pod: { status } }: PodView): PodProblem | undefined {
   }
 }
 
+/** Reports a volume that cannot be mounted, or a claim that gets no volume. */
 function volumeNotBound({ pod, claim, claimWarning, warning, now }: PodView): PodProblem | undefined {
   if (now - madeAt(pod) < PLACED_WITHIN_MS) return undefined
   const mount = warning(['FailedMount', 'FailedAttachVolume'])

@@ -28,9 +28,14 @@ export function containerProblem(view: PodView): PodProblem | undefined {
   for (const container of containersOf(view.pod)) {
     if (container.ready) continue
     const isNode = container.name === NODE_CONTAINER
-    const of = { ...view, container, selection: isNode ? '' : ` -c ${container.name}` }
+    const each = { ...view, container, selection: isNode ? '' : ` -c ${container.name}` }
     const problem =
-      imagePull(of) ?? cannotStart(of) ?? outOfMemory(of) ?? cannotWork(of) ?? crashLoop(of) ?? probeFailing(of)
+      imagePull(each) ??
+      cannotStart(each) ??
+      outOfMemory(each) ??
+      cannotWork(each) ??
+      crashLoop(each) ??
+      probeFailing(each)
     if (problem) return isNode ? problem : { ...problem, what: `container ${container.name}: ${problem.what}` }
   }
   return undefined
@@ -152,6 +157,7 @@ function cannotWork({
     : { reason: 'NotWorking', what: `its client runs but does not work: ${quote(why)}`, fix }
 }
 
+/** Reports a container that has run for a while and is still not ready. */
 function probeFailing({ container, pod, selection, warning, trouble, now }: ContainerView): PodProblem | undefined {
   const { running } = container.state ?? {}
   const since = Date.parse(running?.startedAt ?? '') || madeAt(pod)

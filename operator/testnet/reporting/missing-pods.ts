@@ -1,5 +1,6 @@
-// Pods that the StatefulSet controller could not create, for example because of a quota. It backs off for up to 17
-// minutes, and does not notice that the quota was raised. Any change of the StatefulSet makes it try again at once.
+// Finds the pods that the StatefulSet controller could not create, for example because of a quota, and makes it try
+// again. That controller backs off for up to 17 minutes, and does not notice that the quota was raised. Any change of
+// the StatefulSet makes it retry immediately.
 import type { WantedObject } from '../../build/testnet-objects.ts'
 import type { Event, StatefulSet } from '../../runtime/resource.ts'
 import { eventTime } from '../observing/event-time.ts'

@@ -19,20 +19,23 @@ export function transitions(
   after: TestnetStatus,
   joinedAfterGenesis: readonly string[],
 ): Notice[] {
-  const changes = reportedConditions.flatMap(type => notice(of(before, type), of(after, type)))
+  const changes = reportedConditions.flatMap(type =>
+    noticesForChange(conditionIn(before, type), conditionIn(after, type)),
+  )
   const isNews = before?.observedGeneration !== after.observedGeneration && joinedAfterGenesis.length > 0
   return isNews
     ? [...changes, { type: 'Warning', reason: 'AfterGenesis', note: afterGenesis(joinedAfterGenesis) }]
     : changes
 }
 
+/** Returns the warning about nodes that were added to the Testnet after its genesis was made. */
 export const afterGenesis = (joinedAfterGenesis: readonly string[]): string =>
   `not in the genesis: ${listed(joinedAfterGenesis)}. Such validators have no weight and produce no blocks; such load nodes have no funds`
 
-const of = (status: TestnetStatus | undefined, type: TestnetCondition): Condition | undefined =>
+const conditionIn = (status: TestnetStatus | undefined, type: TestnetCondition): Condition | undefined =>
   status?.conditions?.find(condition => condition.type === type)
 
-function notice(before: Condition | undefined, after: Condition | undefined): Notice[] {
+function noticesForChange(before: Condition | undefined, after: Condition | undefined): Notice[] {
   if (!after || (before?.status === after.status && before.reason === after.reason)) return []
   const { type, status, reason, message } = after
   if (status === 'True') return before?.status === 'True' ? [] : [{ type: 'Normal', reason: type, note: message }]

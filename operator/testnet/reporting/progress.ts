@@ -1,6 +1,6 @@
-// Decides whether a Testnet is done, in progress or stalled. A stall fails a release at once, while a missed one only
-// costs the release's timeout, so a problem stalls only if it needs a person and has outlasted Kubernetes' own
-// retries. Pure.
+// Decides whether a Testnet is done, in progress or stalled, for deployment tools such as Helm and Flux. They fail a
+// release as soon as it is reported as stalled, whereas a stall that goes unreported only costs them their timeout. So
+// a problem counts as a stall only if it needs a person and has outlasted Kubernetes' own retries. Pure.
 
 import type { Condition } from '../../../api/cluster/conditions.ts'
 import { required } from '../../../foundation/required.ts'

@@ -12,6 +12,7 @@ import type { TestnetWorld } from '../world.ts'
 import type { Cause } from './causes.ts'
 import { connectionFix } from './connection-fix.ts'
 
+/** The facts from which the condition `Provisioned` is computed. */
 export interface Provision {
   /** The experiment for which changes wait; undefined when none do. */
   readonly hold?: TestnetWorld['hold']
@@ -40,8 +41,8 @@ const no = (reason: string, message: string): ConditionContent => ({ status: 'Fa
 const yes = (reason: string, message: string): ConditionContent => ({ status: 'True', reason, message })
 
 /** Returns the condition `Provisioned`: every object is applied, and every pod has the wanted revision and is ready. */
-export function provisioned(of: Provision): ConditionContent {
-  const { hold, suspended, blocked, causes, rollout, pods, desired, ready, waiting, remark } = of
+export function provisioned(provision: Provision): ConditionContent {
+  const { hold, suspended, blocked, causes, rollout, pods, desired, ready, waiting, remark } = provision
   if (blocked) return no(blocked.reason, blocked.message)
   const [cause, ...others] = causes
   const trouble = cause && causeText(cause, others, pods)
@@ -49,7 +50,7 @@ export function provisioned(of: Provision): ConditionContent {
   if (suspended)
     return cause?.reason === 'AdmissionRefused' || cause?.reason === 'QuotaExceeded'
       ? no(cause.reason, trouble ?? '')
-      : no('Suspended', suspension(of))
+      : no('Suspended', suspensionText(provision))
   // A cause without pods is a refused object. If that is a StatefulSet, its rollout never begins.
   if (cause?.pods === 0) return no(cause.reason, trouble ?? '')
   if (rollout) {
@@ -80,7 +81,7 @@ function causeText({ message, pods }: Cause, others: readonly Cause[], desired: 
   return `${pods > 0 ? `${pods} of ${desired} pods, ` : ''}${message}${also && `. Also: ${also}`}`
 }
 
-function suspension({ withoutStorage, isAttached }: Provision): string {
+function suspensionText({ withoutStorage, isAttached }: Provision): string {
   if (isAttached) return 'no observer runs, and the selected pods are left alone'
   const lost =
     withoutStorage.length === 0

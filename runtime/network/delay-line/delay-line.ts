@@ -66,6 +66,7 @@ interface HeldFrame {
   readonly dueAt: number
 }
 
+/** Returns a standard normal deviate, by the Box-Muller transform. */
 const normal = (): number => Math.sqrt(-2 * Math.log(1 - Math.random())) * Math.cos(2 * Math.PI * Math.random())
 
 export class DelayLine {
@@ -121,6 +122,7 @@ export class DelayLine {
     await this.#steering
   }
 
+  /** Removes the rules that have ended, composes the others, and has the kernel steer their packets here. */
   async #update(): Promise<void> {
     const links = new Map<string, { link: Link; deviation: number }>()
     for (const [key, row] of this.#rows) {
@@ -140,10 +142,11 @@ export class DelayLine {
 
   #listen(): Socket {
     const socket = createSocket({ type: 'udp4', reusePort: true, recvBufferSize: BUFFER_BYTES })
-    return socket.on('message', frame => this.#take(frame)).bind(LINE.port, LINE.host)
+    return socket.on('message', frame => this.#holdFrame(frame)).bind(LINE.port, LINE.host)
   }
 
-  #take(frame: Buffer): void {
+  /** Queues a packet from the tunnel for its link's delay, and may corrupt it. Drops it if the queue is full. */
+  #holdFrame(frame: Buffer): void {
     const pair = pairOf(frame)
     if (pair === undefined) return
     if (this.#heldBytes + frame.length > MAX_HELD_BYTES) {

@@ -1,5 +1,5 @@
-// Reads and changes the datagrams of the delay line: a VXLAN header (RFC 7348), an Ethernet header and an IPv4
-// packet. Pure.
+// Reads and changes the datagrams of the *delay line*, which delays packets in this process where the kernel lacks
+// netem (delay-line.ts). Each has a VXLAN header (RFC 7348), an Ethernet header and an IPv4 packet. Pure.
 
 const ETHERNET_AT = 8
 const IP_AT = ETHERNET_AT + 14

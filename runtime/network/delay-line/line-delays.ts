@@ -1,4 +1,5 @@
-// Passes the delays in one node's link rules from its `KernelLinks` to a delay line, on one machine and in pods.
+// Passes the delays in one node's link rules (*rows*) to the *delay line*, which delays packets in this process where
+// the kernel lacks netem (delay-line.ts). `KernelLinks` calls it, both on one machine and in pods.
 import { isOpen, type Link } from '../../../api/control/link.ts'
 import type { NodeDelays } from '../kernel-links.ts'
 import type { ActiveRow } from '../parts.ts'

@@ -113,6 +113,7 @@ export class PodDelays extends LineDelays {
     this.#table = TABLE + suffix
   }
 
+  /** Creates the device that leads into the delay line, as soon as a link rule needs it. */
   async prepare(rows: readonly ActiveRow[]): Promise<void> {
     const slow = rows.filter(row => slowLinks(row).length > 0)
     if (!this.#inherited && slow.length > 0) await this.close(true)

@@ -1,5 +1,6 @@
 // The nftables rules of the *gate*, with which a sidecar in a pod or a container blocks its client's traffic with peers
-// (api/control/gate.ts). Pure.
+// (api/control/gate.ts). Pure. The sidecar needs no privileges: it closes and opens the gate with *orders*, which are
+// UDP datagrams that the rules tell apart by their length.
 import { GATE } from '../../../api/control/gate.ts'
 
 const TABLE = 'ip trellis_gate'

@@ -1,4 +1,6 @@
-// Turns a plan into a script for `nft -f`, which the kernel applies completely or not at all.
+// Turns the plan for a node's link rules into a script for `nft -f`, which the kernel applies completely or not at all.
+// A *part* is one link in one direction of a link rule (parts.ts). For each peer, it counts the packets that it has
+// matched (`met`) and that its loss has dropped (`lost`). steering.ts explains *classes* and *stages*.
 //
 // Rules look up addresses in maps whose members have timeouts: when no process is left to remove the rules, they match
 // nothing. A member that is added again keeps its old timeout (nft(8), kernels before 6.12), so each transaction
@@ -53,12 +55,13 @@ const NEIGHBOUR_DISCOVERY =
   'icmpv6 type { nd-router-solicit, nd-router-advert, nd-neighbor-solicit, nd-neighbor-advert } return'
 
 /**
+ * Returns the scripts that bring the kernel's table to the plan.
  * @param existing the table's present objects, which are removed unless the plan needs them
  * @param now milliseconds of the monotonic clock
  */
 export function compileNft(plan: KernelPlan, existing: TableContent, now: number): NftScript {
   const maps = [
-    ...plan.parts.flatMap(part => [...tally(part, 'met'), ...(lossy(part) ? tally(part, 'lost') : [])]),
+    ...plan.parts.flatMap(part => [...counterMaps(part, 'met'), ...(lossy(part) ? counterMaps(part, 'lost') : [])]),
     ...stageMaps(plan),
   ]
   const counters = maps.flatMap(({ to, members }) => (to === 'counter' ? members.map(({ value }) => value) : []))
@@ -82,7 +85,7 @@ export function compileNft(plan: KernelPlan, existing: TableContent, now: number
     ...rules(plan, 'in').map(rule => `add rule ${TABLE} in ${rule}`),
     ...rules(plan, 'out').map(rule => `add rule ${TABLE} out ${rule}`),
   ].join('\n')
-  const members = maps.flatMap(map => fill(map, now)).join('\n')
+  const members = maps.flatMap(map => refillCommands(map, now)).join('\n')
   const stale = (['map', 'counter'] as const).flatMap(kind =>
     [...existing[`${kind}s`]]
       .filter(name => !content[`${kind}s`].has(name))
@@ -108,7 +111,7 @@ export function parseCounterName(name: string): { tallied: CounterKind; part: nu
 const lossy = ({ link }: Part): boolean => !link.drop && (link.loss ?? 0) > 0
 
 /** A map from each address of the part to its own counter. */
-const tally = ({ number, addresses, end }: NumberedPart, tallied: CounterKind): MapOfAddresses[] =>
+const counterMaps = ({ number, addresses, end }: NumberedPart, tallied: CounterKind): MapOfAddresses[] =>
   byFamily(
     'counter',
     `${tallied}${number}`,
@@ -136,7 +139,7 @@ const byFamily = (to: MapOfAddresses['to'], name: string, members: readonly Memb
     .map(family => ({ to, name: `${name}_${family}`, family, members: members.filter(m => m.family === family) }))
     .filter(map => map.members.length > 0)
 
-function fill({ name, members }: MapOfAddresses, now: number): string[] {
+function refillCommands({ name, members }: MapOfAddresses, now: number): string[] {
   const elements = members
     .filter(({ end }) => end - now >= MIN_TIMEOUT_MS)
     .map(({ text, end, value }) => `${text} timeout ${Math.floor(end - now)}ms : ${value}`)
@@ -166,14 +169,16 @@ function rules(plan: KernelPlan, direction: 'in' | 'out'): string[] {
   const device = (family: Family): string => (family === 'port' ? `${direction === 'in' ? 'iif' : 'oif'} lo ` : '')
   /** Rules that count packets by peer. */
   const counting = (part: NumberedPart, tallied: CounterKind, condition: string, then: string): string[] =>
-    tally(part, tallied).map(
+    counterMaps(part, tallied).map(
       ({ family, name }) =>
-        `${device(family)}${since(part)}${condition}counter name ${address(family)} map @${name} ${then}`,
+        `${device(family)}${startCondition(part)}${condition}counter name ${address(family)} map @${name} ${then}`,
     )
   const count = (part: NumberedPart): string[] => counting(part, 'met', '', `comment "${comment(part)}"`)
   const lossOf = (part: NumberedPart): string[] => counting(part, 'lost', chance(part), lose[direction])
   const dropOf = (part: NumberedPart): string[] =>
-    tally(part, 'met').map(({ family, name }) => `${device(family)}${address(family)} @${name} ${since(part)}drop`)
+    counterMaps(part, 'met').map(
+      ({ family, name }) => `${device(family)}${address(family)} @${name} ${startCondition(part)}drop`,
+    )
   const blocking = own.filter(({ link }) => dropsEverything(link))
   const passing = own.filter(({ link }) => !dropsEverything(link))
   return [
@@ -188,8 +193,8 @@ function rules(plan: KernelPlan, direction: 'in' | 'out'): string[] {
   ]
 }
 
-/** nft reads whole seconds since the epoch. */
-const since = ({ startsAt }: Part): string =>
+/** Returns the condition that keeps a part from acting before its start. nft reads whole seconds since the epoch. */
+const startCondition = ({ startsAt }: Part): string =>
   startsAt === undefined ? '' : `meta time >= ${Math.ceil(startsAt / 1_000)} `
 
 /**

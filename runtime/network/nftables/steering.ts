@@ -1,6 +1,9 @@
-// Assigns packets to classes of the scheduler. A packet can be in one class only, so overlapping parts of an address
-// are composed into one link. Parts end at different times without any process running, so an address has a class for
-// each stage: one for all its parts until the first of them ends, one for the others until the second ends, and so on.
+// Assigns outgoing packets to the classes of the kernel's packet scheduler (`tc`), which delay and limit them.
+// A *part* is one link in one direction of a link rule (parts.ts).
+//
+// A packet can be in one class only, so the overlapping parts of an address are composed into one link.
+// Parts end at different times without any process running, so an address has a class for each *stage*: one for all
+// its parts until the first of them ends, one for the others until the second ends, and so on.
 // The first stage that has not ended applies.
 //
 // Addresses with equal links share a class, except with a rate, which belongs to a single node.

@@ -1,4 +1,5 @@
-// Totals over the kernel's counters, which disappear with their rules. Pure.
+// Keeps running totals of dropped and shaped packets for the net agent's metrics. The kernel's own counters cannot
+// serve as totals, because they disappear with their rules. Pure.
 
 /** Packets dropped by direction, and packets that were delayed or limited. */
 export type PacketKind = 'in' | 'out' | 'shaped'
@@ -10,6 +11,7 @@ export interface PacketCounter {
 }
 
 export class PacketTotals {
+  /** The packets of the counters that are gone or were reset. */
   readonly #over: Record<PacketKind, number> = { in: 0, out: 0, shaped: 0 }
   #last: ReadonlyMap<string, PacketCounter> = new Map()
 

@@ -1,4 +1,5 @@
-// The traffic schedulers of this network namespace's devices, read and changed with `ip` and `tc`.
+// Reads and changes the packet schedulers (qdiscs) of a network namespace's devices, with `ip` and `tc`. Trellis uses
+// their classes to delay, limit and lose packets.
 import type { RunTool } from '../kernel.ts'
 import type { KernelPlan } from '../plan.ts'
 import { compileTc, type Device } from './tc-commands.ts'

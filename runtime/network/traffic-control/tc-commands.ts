@@ -1,4 +1,5 @@
-// Turns a plan into commands for `tc -batch` on one network device.
+// Turns the plan for a node's link rules into commands for `tc -batch` on one network device. The root scheduler
+// (qdisc) is HTB. Each of its classes has netem for delays, TBF for a rate, or both.
 //
 // Traffic that no rule steers into a class is not affected by the root (`default 0`). So after an interrupted batch, or
 // without any process of Trellis, the remaining classes receive no packets once the sets' members have expired.
@@ -61,7 +62,7 @@ export function compileTc({ name, mtu }: Device, plan: KernelPlan, present: Pres
   }
   for (const [minor, shape] of wanted) {
     addClass(minor)
-    for (const { handle, parent, qdisc } of inside(minor, shape, mtu)) {
+    for (const { handle, parent, qdisc } of qdiscsOfClass(minor, shape, mtu)) {
       if (!has(handle)) add.push(`qdisc add dev ${name} parent ${parent} handle ${hex(handle)}: ${qdisc}`)
     }
   }
@@ -81,7 +82,7 @@ interface Inside {
  * Returns the schedulers of a class, the outer one first. Packets are delayed before the rate limit sends them one by
  * one.
  */
-function inside(minor: number, shape: ClassSettings, mtu: number): Inside[] {
+function qdiscsOfClass(minor: number, shape: ClassSettings, mtu: number): Inside[] {
   const outer = { handle: minor, parent: classId(minor) }
   if (!Number.isFinite(shape.rate)) return [{ ...outer, qdisc: netem(shape, mtu) }]
   const limit = { ...outer, qdisc: tbf(shape, mtu) }

@@ -1,5 +1,5 @@
-// Starts the programs of a node in a pod: with the paths of their scripts, and in the container of their image (ADR
-// 30). keeper.ts is the other end there.
+// Starts the programs of a node in a pod, with the absolute paths of their scripts (ADR 30). A process that has its own
+// image runs in another container. There the *keeper* (keeper.ts), a small program of Trellis, starts it on request.
 
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
@@ -25,13 +25,14 @@ const CONNECT_EVERY_MS = 100
 const NO_TRACER =
   'this fault cannot reach a process that has an image of its own; give the node one image with all its programs'
 
+/** The pids of the running programs in other containers, which count as this process's children. */
 const adopted = new Set<number>()
 
 /**
  * Connects to a keeper, and retries while it is away. Returns undefined if the signal aborts first.
  * @throws The system's error.
  */
-async function reach(path: string, signal: AbortSignal): Promise<Socket | undefined> {
+async function connectToKeeper(path: string, signal: AbortSignal): Promise<Socket | undefined> {
   for (const deadline = Date.now() + KEEPER_WITHIN_MS; !signal.aborted; await pause(CONNECT_EVERY_MS, signal)) {
     const socket = connect(path)
     try {
@@ -80,7 +81,7 @@ function spawnInContainer(name: string, words: readonly string[], { env, ...opti
     for (const output of [child.stdout, child.stderr]) output.end()
   }
 
-  reach(keeperSocket(name), unwanted.signal).then(
+  connectToKeeper(keeperSocket(name), unwanted.signal).then(
     reached => {
       if (!reached) return lose()
       keeper = connectRpc(socketChannel(reached), reports)
