@@ -93,6 +93,7 @@ export function startRecording(
   return recorder
 }
 
+/** Turns what the runner does and observes into journal entries. Each method records one kind of thing. */
 export class Recorder {
   /** Only journal entries may change the record, at any depth. */
   readonly record: Readonly<RunRecord>
@@ -131,6 +132,7 @@ export class Recorder {
     return new Recorder(this.#journal, this.#now, this.record.services)
   }
 
+  /** Returns the reader that derives rounds and blocks from this recorder's part of the record. */
   get observations(): Observations {
     return this.#observations.getOrInsertComputed(
       this.record.testnet,
@@ -143,6 +145,7 @@ export class Recorder {
     return this.observations.readRounds().rounds
   }
 
+  /** Returns the nodes that join after the start of the testnet, with how far each has come. */
   get newcomers(): Newcomers {
     return this.observations.readRounds().newcomers
   }
@@ -199,10 +202,14 @@ export class Recorder {
     if (this.#observed.usage.length < MAX_USAGE_SAMPLES) this.#observe({ kind: 'usage', usage })
   }
 
+  /** Appends an observation, and marks it if this is the recorder of the services. */
   #observe(entry: ObservationEntry): void {
     this.append(this.#observed === this.record ? entry : { ...entry, ofService: true })
   }
 
+  /**
+   * Records an event of a node. Exits, timeouts and alarms have their own bounds, and the listeners do not get them.
+   */
   event(node: string, event: NodeEvent): void {
     if (event.kind === 'exit' || event.kind === 'timeout') {
       const { previous, phases } = this.record

@@ -73,6 +73,7 @@ export async function recordChain(options: ChainOptions): Promise<RunRecord> {
   return await recordPhases(options, ended).finally(() => signal?.removeEventListener('abort', onAbort))
 }
 
+/** Takes one chain from the preflight to the end of its journal. Aborting `ended` ends the run early. */
 async function recordPhases(options: ChainOptions, ended: AbortController): Promise<RunRecord> {
   const { experiment, target, journal, now = Date.now } = options
   const abort = (reason: string): void => ended.abort(new Error(reason))
@@ -122,7 +123,7 @@ async function recordPhases(options: ChainOptions, ended: AbortController): Prom
     }
     if (!session.signal.aborted) await recover(session, own).catch(error => abortForJudge(session, error))
   }
-  await record(
+  await observeDuring(
     session,
     services,
     () => work().finally(() => own?.stop()),
@@ -146,8 +147,11 @@ async function refuseUnlessFailed(session: Session, problems: readonly string[])
   if (!hasFailedBeforeHeal(session.history())) throw new PreflightFailed(problems)
 }
 
-/** Samples every node and follows its events while `work` runs. */
-async function record(
+/**
+ * Samples every node, follows its events and sends the workload while `work` runs. Afterwards it runs the final checks,
+ * and ends the faults that last until the end of the run.
+ */
+async function observeDuring(
   session: Session,
   services: ServiceWatch,
   work: () => Promise<void>,
@@ -200,6 +204,7 @@ async function record(
   }
 }
 
+/** Aborts the run if its testnet no longer exists. */
 async function askIfGone(session: Session): Promise<void> {
   const reason = await session.target.gone?.().catch(() => undefined)
   if (reason === undefined) return

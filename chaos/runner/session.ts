@@ -103,6 +103,7 @@ export class Session implements LiveTestnet {
   #recordedWait = ''
   readonly #journal: JournalSink | undefined
   #exitsAt = 0
+  /** Maps each node to the start time of the process that answered last. */
   readonly #starts = new Map<string, number>()
   #silent: ReadonlySet<string> = new Set()
   /** These nodes were silent or had a new process since their exits were last polled. */
@@ -268,12 +269,14 @@ export class Session implements LiveTestnet {
     return this.record.phases.find(entry => entry.phase === phase)?.at
   }
 
+  /** Records that the run is in this phase, and shows what it waits for there and until when. */
   enter(phase: PhaseName, message: string, until: number | null): void {
     if (this.enteredAt(phase) === undefined) this.recorder.phase(phase)
     this.#phase = phase
     this.waitUntil(until, message)
   }
 
+  /** Changes the deadline that the screens show for the phase, and optionally what the phase waits for. */
   waitUntil(until: number | null, message = this.#phaseWait.message): void {
     this.#phaseWait = { message, until }
     this.#recordWait()
@@ -290,6 +293,7 @@ export class Session implements LiveTestnet {
     })
   }
 
+  /** Writes the wait that the screens should show now into the journal, if it has changed. */
   #recordWait(): void {
     const [wait = this.#phaseWait] = this.#waits
     const entry = { kind: 'wait', phase: this.#phase, ...wait } as const
@@ -310,6 +314,7 @@ export class Session implements LiveTestnet {
     return Math.max(wanted, sampleIntervalMs(this.experiment, this.compiled, this.testnet))
   }
 
+  /** Returns whether the node has halted for an upgrade, and has not gone on yet. */
   #isHalted(node: string): boolean {
     return this.halts.some(halt => halt.node === node && halt.to > this.now())
   }

@@ -1,4 +1,5 @@
-// The points at which the chains of a run wait for each other (chains/run.ts).
+// The interface through which the chains of a run wait for each other. A run has one `Session` for each chain, and
+// chains/run.ts gives each a `SharedRun`. With a single chain, the calls wait for no other.
 
 import type { TimeJump } from '../../api/control/time-jumps.ts'
 import type { FaultWindow } from '../journal/record.ts'
@@ -20,6 +21,7 @@ export interface SharedRun {
   untilOver(fault: string): Promise<void>
   /** Gives a jump of the time to all testnets. Resolves with the nodes that may not have it. */
   announceJump(jump: TimeJump): Promise<FaultWindow['failures']>
+  /** Tells the other testnets that this one has ended the fault, which resolves their `untilOver`. */
   reportOver(fault: string): void
   /** Resolves when all testnets have come this far, with whether the next stage may begin. */
   beforeStage(isWell: boolean): Promise<boolean>

@@ -1,5 +1,6 @@
 // Tracks which boundaries of the chain's calendar a soak test has crossed, and finds the entries that it can reach only
-// with a jump of the clocks. An "entry" is a period, a fork or a wait of the calendar.
+// with a jump of the clocks. An *entry* is a period, a fork or a wait of the calendar. The *way* is the range of
+// heights and times that the chain has covered during the soak.
 
 import type { CalendarReport } from '../../api/results/verdict.ts'
 import type { CalendarEntry } from '../../api/testnet/calendar.ts'

@@ -73,6 +73,10 @@ export const driftOf = (all: readonly SoakSeries[]): Drift[] =>
 
 const levelOf = (points: readonly DriftPoint[]): number => median(points.map(({ value }) => value)) ?? 0
 
+/**
+ * Classifies one series. It `grows` if its trend after the first third is a marked change and does not level off.
+ * Otherwise it `rose` or `fell` if its last points differ markedly from its first, or else it is `steady`.
+ */
 function driftIn(figure: DriftFigure, node: string | undefined, points: readonly DriftPoint[]): Drift {
   const { early, middle, late } = thirdsOf(points)
   const first = levelOf(early.slice(0, LEVEL_POINTS))

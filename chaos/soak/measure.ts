@@ -78,6 +78,10 @@ function soakedNodes({ record: { testnet } }: RunHistory, spare: string | undefi
     .map(({ name }) => name)
 }
 
+/**
+ * Measures the memory and the open files of each followed node, and the growth of the disk for each block. `calm` is
+ * the time from the heal to the end of the round.
+ */
 function usageIn(history: RunHistory, calm: TimeSpan, spare: string | undefined): RoundMeasure[] {
   const { record, rounds } = history
   const inside = record.usage.filter(({ at, isOutOfReach }) => !isOutOfReach && isWithin([calm], at))

@@ -1,4 +1,5 @@
-// The faults of a soak, and which of them is due in a round. All but a jump of the clocks hit one spare node.
+// Chooses the fault of each round of a soak test, which is hours of load on one chain. All faults but a jump of the
+// clocks hit one *spare node*, so that the other nodes run undisturbed.
 
 import type { ValidatorChange } from '../../api/experiment/validator-changes.ts'
 import { Chance } from '../../foundation/math/chance.ts'

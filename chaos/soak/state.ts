@@ -1,4 +1,6 @@
-// All that a soak remembers of its rounds. Its size does not depend on their number.
+// The state of a soak test, which is hours of load and mild faults on one chain. Each *round* is an ordinary
+// experiment, and the state is all that is kept of it. Its size does not depend on the number of rounds. The *spare
+// node* is the one that the faults hit.
 
 import type { SoakSummary } from '../../api/experiment/soak.ts'
 import type { Finding, Remark, Result, Verdict } from '../../api/results/verdict.ts'
@@ -41,6 +43,9 @@ export interface SoakState extends Pick<SoakSummary, 'startedAt' | 'plannedMs' |
   readonly previous?: PreviousRound | undefined
   /** The spare node had this weight at the end of the last round. */
   readonly spareWeight?: number | undefined
+  /**
+   * This has the heights and times that the chain has covered, and the boundaries of its calendar that it has crossed.
+   */
   readonly way?: SoakedWay | undefined
   /** This says why the soak has ended early, unless the reason was a failure. */
   readonly aborted?: string | undefined
@@ -76,17 +81,21 @@ export function afterRound(state: SoakState, round: JudgedRound, history: RunHis
     ...state,
     testnet: record.testnet,
     last: round,
-    rounds: counted<Result>(state.rounds, [verdict.result]),
-    faults: counted(state.faults, faults, verdict.result === 'inconclusive' ? 0 : 1),
+    rounds: withCounts<Result>(state.rounds, [verdict.result]),
+    faults: withCounts(state.faults, faults, verdict.result === 'inconclusive' ? 0 : 1),
     doubted: verdict.result === 'inconclusive' ? [...state.doubted, round].slice(-MAX_KEPT) : state.doubted,
     unjudgedMs:
       state.unjudgedMs + (verdict.result === 'inconclusive' ? history.ended : history.began) - history.countsFrom,
     passes: withPasses(state.passes, verdict.findings),
     kept: {
-      remarks: different([...kept.remarks, ...remarks], ({ text }) => text),
-      gaps: different([...(kept.gaps ?? []), ...(verdict.gaps ?? [])], ({ id, status }) => `${id} ${status}`, Infinity),
-      known: different([...(kept.known ?? []), ...(verdict.known ?? [])], ({ symptom }) => symptom),
-      blindSpots: different([...(kept.blindSpots ?? []), ...blindSpots], ({ id }) => id, Infinity),
+      remarks: latestOfEach([...kept.remarks, ...remarks], ({ text }) => text),
+      gaps: latestOfEach(
+        [...(kept.gaps ?? []), ...(verdict.gaps ?? [])],
+        ({ id, status }) => `${id} ${status}`,
+        Infinity,
+      ),
+      known: latestOfEach([...(kept.known ?? []), ...(verdict.known ?? [])], ({ symptom }) => symptom),
+      blindSpots: latestOfEach([...(kept.blindSpots ?? []), ...blindSpots], ({ id }) => id, Infinity),
       payers: [...new Set([...(kept.payers ?? []), ...(verdict.payers ?? [])])].slice(0, MAX_KEPT),
     },
     series: withMeasures(state.series, measureRound(history, state.spareNode), history.ended - state.startedAt),
@@ -103,7 +112,8 @@ function stayingValidators(state: SoakState, { eras, names, rounds }: RunHistory
   return names.filter(name => name !== state.spareNode && sets.every(({ weights }) => weights.has(name)))
 }
 
-function counted<Key extends string>(
+/** Returns the counts with `by` added for each of the keys. */
+function withCounts<Key extends string>(
   counts: Readonly<Record<Key, number>>,
   keys: readonly Key[],
   by = 1,
@@ -114,7 +124,7 @@ function counted<Key extends string>(
 }
 
 /** Keeps the latest of the items whose texts differ only in their numbers. */
-function different<Item>(items: readonly Item[], textOf: (item: Item) => string, most = MAX_KEPT): Item[] {
+function latestOfEach<Item>(items: readonly Item[], textOf: (item: Item) => string, most = MAX_KEPT): Item[] {
   const byText = new Map(items.map(item => [textOf(item).replace(/[\d.]+/g, ''), item]))
   return [...byText.values()].slice(-most)
 }

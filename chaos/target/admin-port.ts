@@ -5,6 +5,7 @@ import type { LinkRow } from '../../api/control/link.ts'
 import type { MaintenanceOrders, NodeStore } from './node.ts'
 import type { NodeClient } from './node-client.ts'
 
+/** Returns the store of the node's link rules. */
 export const adminLinks = (client: NodeClient): NodeStore<LinkRow> => ({
   put: (row, options) => client.putRow(row, options),
   // The node keeps an expired rule and its counters for a while.
@@ -12,6 +13,7 @@ export const adminLinks = (client: NodeClient): NodeStore<LinkRow> => ({
   inForce: async options => (await client.faults(options)).map(({ id }) => id),
 })
 
+/** Returns the store of the node's host faults, which are those of its clock, CPU and disk. */
 export const adminMachine = (client: NodeClient): NodeStore<HostFault, HostFaultStatus> => ({
   put: async (fault, options) => {
     await client.putHostFault(fault, options)

@@ -314,6 +314,7 @@ export class NodeClient {
     return this.#admin('POST', THREADS_ROUTE, options, order)
   }
 
+  /** Sends a request to the administration port, and returns the text of the answer. */
   #admin(method: string, path: string, options: NodeCallOptions, body?: object): Promise<string> {
     return callNode({ ...this.#adminCall(method, path), body }, options)
   }
@@ -323,6 +324,7 @@ export class NodeClient {
     return { base, request, token, method, path }
   }
 
+  /** Sends a request to the public port, and returns the text of the answer. */
   #public(method: string, path: string, options: NodeCallOptions, body?: object): Promise<string> {
     const { statusUrl: base, request } = this.endpoint
     return callNode({ base, request, method, path, body }, options)

@@ -88,6 +88,7 @@ export class NodeStream {
     })
   }
 
+  /** Connects again and again, until the signal aborts. */
   async #run(): Promise<void> {
     const { signal, onGap, untilRetry } = this.#options
     while (!signal.aborted) {
@@ -103,6 +104,7 @@ export class NodeStream {
     if (this.#failures > 0) onGap?.()
   }
 
+  /** Opens one connection that resumes after the last known event, and reads it until it ends. */
   async #connect(): Promise<void> {
     const { signal, kinds, history, maxMessageChars: maxBytes = MAX_MESSAGE_CHARS } = this.#options
     const { statusUrl, request = requestText } = this.#endpoint
@@ -133,6 +135,7 @@ export class NodeStream {
     await request(url.href, { signal, headers, withinMs: CONNECT_TIMEOUT_MS, maxBytes, stream })
   }
 
+  /** Handles one message, which is a status, the refusal of one, an event or the notice of a gap. */
   #receive({ id, event: name, data }: EventSourceMessage): void {
     if (name === 'refusal') return void this.#reply(statusRefusalSchema.parse(JSON.parse(data)))
     if (name === 'status') {
@@ -149,6 +152,7 @@ export class NodeStream {
     this.#lastId = id ?? known
   }
 
+  /** Ends the open call of `status`, if there is one. */
   #reply(reply: StatusReply | undefined): void {
     this.#onReply?.(reply)
     this.#onReply = undefined

@@ -72,7 +72,10 @@ export class NodeWatcher {
     }
   }
 
-  /** Returns the answers of the nodes by name, without those that were still queued when `leftMs` reached zero. */
+  /**
+   * Requests the status of each target, and returns the answers by name. A target is left out if its request was still
+   * queued when `leftMs` reached zero.
+   */
   async round(key: string, targets: readonly PollTarget[], options: AskOptions, leftMs = () => Infinity) {
     const ask = async (target: PollTarget): Promise<[string, StatusAnswer][]> => {
       const withinMs = Math.min(options.withinMs, leftMs())
@@ -118,6 +121,7 @@ const clientOf = (name: string, urlOf: (node: string) => string): NodeClient =>
     request: (url, options) => requestText(url, { ...options, agent: false, maxBytes: MAX_STATUS_BYTES }),
   })
 
+/** Opens the stream of one node. Returns its listeners, which are empty at first, and the means to stop it. */
 function follow(client: NodeClient) {
   const listeners = new Set<Listener>()
   const stop = new AbortController()

@@ -24,9 +24,10 @@ export class Processes {
     this.#act = act
   }
 
+  /** Kills the node's process, and keeps it down until `revive` is called with the same `until`. */
   kill(node: string, until: number, options: Pick<ActionOptions, 'how' | 'wipe' | 'loss'> = {}): Promise<ProcessAct> {
-    const end = this.#delayed(until)
-    return this.#next(node, async ({ kills }) => {
+    const end = this.#shiftedEnd(until)
+    return this.#enqueue(node, async ({ kills }) => {
       kills.push(until)
       return await this.#act(node, 'kill', { until: Math.max(...kills, end()), ...options })
     })
@@ -34,7 +35,7 @@ export class Processes {
 
   /** Lifts the kill with this end. With a `release`, the node starts with that one and keeps it. */
   revive(node: string, until: number, release?: ReleaseName): Promise<void> {
-    return this.#next(node, async ({ kills, pauses }) => {
+    return this.#enqueue(node, async ({ kills, pauses }) => {
       remove(kills, until)
       if (kills.length > 0) return
       await (release ? this.#act(node, 'restart', { build: { release, keep: true } }) : this.#act(node, 'revive'))
@@ -47,14 +48,15 @@ export class Processes {
    * verdict names a node that stays down.
    */
   async reviveCrashed(node: string): Promise<void> {
-    await this.#next(node, async ({ kills, pauses }) => {
+    await this.#enqueue(node, async ({ kills, pauses }) => {
       if (kills.length + pauses.length === 0) await this.#act(node, 'revive')
     }).catch(() => {})
   }
 
+  /** Freezes the node's process, until `resume` is called with the same `until`. */
   pause(node: string, until: number): Promise<ProcessAct> {
-    const end = this.#delayed(until)
-    return this.#next(node, async ({ kills, pauses }) => {
+    const end = this.#shiftedEnd(until)
+    return this.#enqueue(node, async ({ kills, pauses }) => {
       pauses.push(until)
       return kills.length === 0 ? await this.#act(node, 'pause', { until: Math.max(...pauses, end()) }) : noProcess
     })
@@ -62,7 +64,7 @@ export class Processes {
 
   /** Lifts the pause with this end. */
   resume(node: string, until: number): Promise<void> {
-    return this.#next(node, async ({ kills, pauses }) => {
+    return this.#enqueue(node, async ({ kills, pauses }) => {
       remove(pauses, until)
       if (pauses.length === 0 && kills.length === 0) await this.#act(node, 'resume')
     })
@@ -70,8 +72,8 @@ export class Processes {
 
   /** Moves the end of a kill or a pause that is in force from `old` to `until`. */
   prolong(node: string, action: 'kill' | 'pause', old: number, until: number): Promise<void> {
-    const end = this.#delayed(until)
-    return this.#next(node, async ({ kills, pauses }) => {
+    const end = this.#shiftedEnd(until)
+    return this.#enqueue(node, async ({ kills, pauses }) => {
       const ends = action === 'kill' ? kills : pauses
       remove(ends, old)
       ends.push(until)
@@ -91,12 +93,13 @@ export class Processes {
 
   /** Changes the time at which the node returns to its original build. */
   extendBuild(node: string, until: number): Promise<void> {
-    const end = this.#delayed(until)
-    return this.#next(node, async () => void (await this.#act(node, 'extend-build', { until: end() })))
+    const end = this.#shiftedEnd(until)
+    return this.#enqueue(node, async () => void (await this.#act(node, 'extend-build', { until: end() })))
   }
 
+  /** Returns the node to its original build after `replace`. */
   restore(node: string): Promise<void> {
-    return this.#next(node, async ({ pauses }) => {
+    return this.#enqueue(node, async ({ pauses }) => {
       await this.#act(node, 'restore')
       if (pauses.length > 0) await this.#act(node, 'pause', { until: Math.max(...pauses) })
     })
@@ -104,7 +107,7 @@ export class Processes {
 
   /** Starts a new process, and pauses it if a pause is in force. */
   #startAgain(node: string, options: ActionOptions): Promise<ProcessAct> {
-    return this.#next(node, async ({ kills, pauses }) => {
+    return this.#enqueue(node, async ({ kills, pauses }) => {
       if (kills.length > 0) return noProcess
       const acted = await this.#act(node, 'restart', options)
       if (pauses.length > 0) await this.#act(node, 'pause', { until: Math.max(...pauses) })
@@ -116,7 +119,7 @@ export class Processes {
    * Returns a function that gives `until` plus the time that has passed since this call. A fault may have to wait for a
    * slow shutdown, and that wait must not shorten it.
    */
-  #delayed(until: number): () => number {
+  #shiftedEnd(until: number): () => number {
     const askedAt = this.#now()
     return () => until + (this.#now() - askedAt)
   }
@@ -130,7 +133,7 @@ export class Processes {
   }
 
   /** Runs the change after the node's earlier changes are done. */
-  async #next<T>(node: string, change: (holds: Holds) => Promise<T>): Promise<T> {
+  async #enqueue<T>(node: string, change: (holds: Holds) => Promise<T>): Promise<T> {
     const holds = this.#holdsOf(node)
     const done = holds.running.then(() => change(holds))
     holds.running = done.then(

@@ -1,4 +1,6 @@
-// The runner's client for a generator of transactions, which runs beside a client's observer.
+// The runner's HTTP client for a *generator*, which proposes and signs the unusual transactions of the fault
+// `transactions`. The generator runs in the sidecar of a node.
+
 import type { z } from 'zod'
 import type { TransactionGenerator } from '../../api/workload/generator.ts'
 import { GENERATOR_PATH, generatorCalls } from '../../api/workload/generator-calls.ts'

@@ -1,4 +1,5 @@
-// The runner's client for a wallet, which runs beside a client's observer.
+// The runner's HTTP client for a *wallet*, through which the workload sends transactions to one node and queries it.
+// The wallet runs in the sidecar of that node.
 
 import { z } from 'zod'
 import type { Wallet } from '../../api/workload/wallet.ts'

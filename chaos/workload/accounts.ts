@@ -24,11 +24,13 @@ export interface PendingTransaction extends Pick<SendResult, 'id' | 'outcome'> {
   readonly sentAt: number
 }
 
+/** One account of the workload, with the transactions that it has sent. */
 export class SendingAccount {
   readonly index: number
   node: string | undefined
   /** This is the cursor of the next transaction. It is undefined while that is unknown. */
   cursor: string | undefined
+  /** This many of the last sent transactions still wait for a block. */
   pending = 0
   /** True while a call to a wallet uses the account. */
   isBusy = false
@@ -39,12 +41,14 @@ export class SendingAccount {
    * counted here.
    */
   isStranded = false
+  /** A node last read the account's cursor at this time. Minus infinity makes the next read due immediately. */
   checkedAt = Number.NEGATIVE_INFINITY
   /** The oldest pending transaction has waited this long while nothing kept it from a block. */
   stuckMs = 0
   readonly #remembered: number
   readonly #sent: PendingTransaction[] = []
   readonly #givenUp = new Set<string | undefined>()
+  /** This is the id of the transaction on which the next one builds. */
   #follows: string | undefined
   #lastRead: string | null = null
 
@@ -53,6 +57,7 @@ export class SendingAccount {
     this.index = index
   }
 
+  /** Returns the oldest transaction that still waits for a block. */
   get oldest(): PendingTransaction | undefined {
     return this.#sent[this.#sent.length - this.pending]
   }
@@ -62,8 +67,9 @@ export class SendingAccount {
   }
 
   /**
-   * Takes the cursor that a node has read. A cursor that was never counted here is believed only if `isCurrent`, which
-   * means that the node has the newest blocks.
+   * Updates the account from the cursor that a node has reported, which shows the transactions that were executed.
+   * `null` means that the node knows no funds of the account. A cursor that was never counted here is believed only if
+   * `isCurrent`, which means that the node has the newest blocks.
    */
   read(cursor: string | null, isCurrent: boolean): void {
     const isRepeated = cursor === this.#lastRead
@@ -118,6 +124,7 @@ export class SendingAccount {
     })
   }
 
+  /** Lets the account send again from this cursor, with nothing pending. */
   #resume(cursor: string | undefined, follows?: string): void {
     this.cursor = cursor
     this.#follows = follows
@@ -127,6 +134,7 @@ export class SendingAccount {
   }
 }
 
+/** Shares the accounts of one sender among the nodes. */
 export class AccountPool {
   /** The account that was used longest ago comes first. */
   readonly all: SendingAccount[]
@@ -138,6 +146,7 @@ export class AccountPool {
     this.maxPending = Math.min(maxPending, MAX_PENDING)
   }
 
+  /** Returns the accounts that are assigned to the node. */
   of(node: string): SendingAccount[] {
     return this.all.filter(account => account.node === node)
   }
@@ -148,7 +157,7 @@ export class AccountPool {
    */
   supply(node: string, wanted: number, part: number, isCurrent: boolean): void {
     const isIdle = ({ pending, isBusy }: SendingAccount): boolean => pending === 0 && !isBusy
-    const moving = this.#movingOf(node)
+    const moving = this.#usableOf(node)
     for (const account of moving.slice(wanted).filter(isIdle)) account.node = undefined
     if (moving.length >= wanted) return
     const idle = this.all.filter(account => account.node !== node && isIdle(account))
@@ -165,7 +174,7 @@ export class AccountPool {
 
   /** Spreads up to `count` transactions over `wanted` accounts of a node. Returns the account of each. */
   choose(node: string, wanted: number, count: number): SendingAccount[] {
-    const moving = new Set(this.#movingOf(node).slice(0, wanted))
+    const moving = new Set(this.#usableOf(node).slice(0, wanted))
     // A stuck account is avoided, because all transactions behind a lost one wait too. But in an overloaded chain every
     // account is stuck, and the rate must still be kept.
     const usable = this.of(node).filter(account => !account.isBusy && (moving.size === 0 || moving.has(account)))
@@ -180,11 +189,12 @@ export class AccountPool {
   }
 
   /** Returns the accounts of a node that can send and are not stuck, always in the same order. */
-  #movingOf(node: string): SendingAccount[] {
+  #usableOf(node: string): SendingAccount[] {
     const moving = this.of(node).filter(account => account.stuckMs === 0 && this.#roomOf(account) > 0)
     return moving.sort((a, b) => a.index - b.index)
   }
 
+  /** Returns how many more transactions the account may send now. */
   #roomOf({ isHalted, pending }: SendingAccount): number {
     return isHalted ? 0 : this.maxPending - pending
   }

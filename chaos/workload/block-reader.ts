@@ -1,5 +1,8 @@
 // Reads the results of every block of every branch. It does so soon after a node shows the block, because a client may
 // prune the results or drop a branch.
+//
+// The *results* of a block are its *executions*, one for each transaction with its outcome, and its *commitments*, such
+// as the root of its transactions. A *reading* is one request for them.
 
 import { hash as digestOf } from 'node:crypto'
 import type { BlockRef } from '../../api/observing/observation.ts'
@@ -22,6 +25,7 @@ const EARLIER_BLOCKS = 8
 /** A node that is further behind at the start is still syncing. */
 const MAX_START_LAG = 32
 
+/** A node that answers, with its chain in the last round of samples. */
 export interface ReadNode extends SendingNode {
   readonly chain: NodeChain
 }
@@ -145,6 +149,7 @@ export class BlockReader {
     return head
   }
 
+  /** Starts a reading of each unread block that is due, at a node that has the block and room for a request. */
   #readDue(): void {
     const now = this.#parts.now()
     const isFree = ({ name }: ReadNode): boolean => (this.#open.get(name) ?? 0) < MAX_OPEN_READINGS
@@ -159,6 +164,7 @@ export class BlockReader {
     }
   }
 
+  /** Tries to read an unread block, and schedules the next try with backoff in case that has failed. */
   async #readFirst(block: FollowedBlock, node: ReadNode): Promise<void> {
     block.dueAt = Number.POSITIVE_INFINITY
     this.#open.set(node.name, (this.#open.get(node.name) ?? 0) + 1)

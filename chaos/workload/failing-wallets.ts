@@ -1,5 +1,6 @@
-// Notes the failures of a wallet's `terms` and `cursors`. These two calls leave no operation in the journal, and the
-// workload just skips a node at which they fail.
+// Keeps track of the nodes whose wallets fail the calls `terms` and `cursors`, for the record. A *wallet* sends the
+// workload's transactions to one node. `terms` asks what it can do, and `cursors` asks for the next nonces of accounts.
+// These two calls leave no operation in the journal, and the workload just skips a node at which they fail.
 
 import type { Wallet } from '../../api/workload/wallet.ts'
 import type { WorkloadFacts } from '../journal/record.ts'
@@ -29,6 +30,7 @@ export class FailingWallets {
     }
   }
 
+  /** Passes the answer on. If it is an error, this notes since when the call has been failing. */
   async #note<T>(node: string, call: string, answer: Promise<T>): Promise<T> {
     const key = `${node} ${call}`
     try {

@@ -1,5 +1,8 @@
 // Asks one node what a wallet would ask: the transactions of its blocks by their ids, the values of keys, and events. A
 // visit is one round of such queries, and reader.ts decides when it happens.
+//
+// A *lookup* asks for a transaction by its id. An *execution* is a transaction with its outcome in a block. A *miss* is
+// a query that failed or disagreed with the block, and is repeated.
 
 import { hashKey } from '../../api/values/hash.ts'
 import { type BlockResults, type OperationOf, type QueryResult, unknownAfter } from '../../api/workload/operations.ts'
@@ -22,7 +25,7 @@ const SAVED_SECONDS = 20
 /** A crash endangers the newest blocks, so this many are checked again as soon as the node is back. */
 const ENDANGERED_BLOCKS = 8
 /** Each visit asks about `perVisit` blocks that the node no longer has, from `among` the last checked blocks. */
-const LEFT = { perVisit: 2, among: 256 }
+const LOST_BLOCKS = { perVisit: 2, among: 256 }
 /**
  * At the end, this many blocks from before a restart are checked again. Other blocks are checked again until one of the
  * two limits is reached.
@@ -110,6 +113,7 @@ export class NodeVisitor {
     return { due: waiting.reduce((sum, { executions }) => sum + (executions?.length ?? 0), due), made }
   }
 
+  /** Notes that the node has accepted a transaction, so that `checkWaiting` looks it up if no block has it for long. */
   noteAccepted(id: string): void {
     const { now, lookupsPerSecond } = this.#parts
     if (lookupsPerSecond > 0) this.#waiting.set(hashKey(id), { id, since: now(), waitMs: WAITING.ms })
@@ -131,8 +135,8 @@ export class NodeVisitor {
   async checkLeftBlocks(node: ReadNode): Promise<void> {
     const { log, rng, lookupsPerSecond } = this.#parts
     if (lookupsPerSecond === 0) return
-    const left = [...this.#checked.keys()].slice(-LEFT.among).filter(block => !hasBlock(node, block))
-    const executions = sample(left, LEFT.perVisit, rng).flatMap(block => sample(executionsOf(block), 1, rng))
+    const left = [...this.#checked.keys()].slice(-LOST_BLOCKS.among).filter(block => !hasBlock(node, block))
+    const executions = sample(left, LOST_BLOCKS.perVisit, rng).flatMap(block => sample(executionsOf(block), 1, rng))
     const queries = executions.map(({ id }): WalletQuery => ({ kind: 'lookup', id }))
     for await (const answers of this.#answersTo(node, queries))
       for (const answer of answers) if (answer.kind === 'lookup' && answer.found === 'block') log.asked(answer)
@@ -258,6 +262,10 @@ export class NodeVisitor {
     }
   }
 
+  /**
+   * Returns the blocks of the node's chain to check in this visit: the new ones, and after a restart the last ones that
+   * were checked.
+   */
   #findDue(node: ReadNode): FollowedBlock[] {
     if (this.#startedAt !== node.startedAt)
       for (const block of [...this.#checked.keys()].slice(-ENDANGERED_BLOCKS)) this.#due.add(block)
@@ -313,6 +321,7 @@ export class NodeVisitor {
     return true
   }
 
+  /** Schedules the query to be repeated. `expected` is what a lookup must find. */
   #noteMiss(query: WalletQuery, { end }: Answer, expected?: BlockLookup): void {
     const name = JSON.stringify(query)
     const miss = { query, tries: 0, dueAt: end + RETRY_MS }

@@ -1,4 +1,8 @@
 // Writes the operations and block readings of a workload to the journal, and keeps it small enough to be judged.
+//
+// An *operation* is one request with its outcome, such as a sent transaction or a read. A *block reading* is the answer
+// of a node about what a block has executed. The *bulk* transactions are those of a heavy load, which are left
+// *unchecked*, and so out of the journal, once it has too many.
 
 import { hashKey } from '../../api/values/hash.ts'
 import type { BlockReading, BlockResults, Operation } from '../../api/workload/operations.ts'
@@ -40,6 +44,7 @@ export class OperationLog {
     return this.#items.sends + this.#items.queries + this.#items.results >= MAX_ITEMS
   }
 
+  /** True if the queries have not used up their room for this part of the run. */
   get takesQueries(): boolean {
     return this.#items.queries < this.#allowedQueries
   }
@@ -53,6 +58,7 @@ export class OperationLog {
     return (MAX_QUERY_ITEMS * (1 + 3 * Math.min(1, this.progress))) / 4
   }
 
+  /** Queues sent transactions for the journal. Bulk transactions beyond the limit are only counted as unchecked. */
   sent(all: readonly SentTransaction[], place: Pick<Operation, 'node' | 'start' | 'end'>, isBulk: boolean): void {
     if (isBulk && this.#items.sends >= MAX_CHECKED_TRANSACTIONS) {
       this.unchecked += all.length
@@ -64,6 +70,7 @@ export class OperationLog {
     for (const { next: _next, ...sent } of all) this.#unwritten.push({ ...sent, ...place })
   }
 
+  /** Queues a query with its answer. Reads of state and events are dropped once any transaction is unchecked. */
   asked(operation: Operation): void {
     if (this.isFull || (this.unchecked > 0 && (operation.kind === 'read' || operation.kind === 'events'))) return
     this.#items.queries += 1 + (operation.kind === 'events' ? (operation.events?.length ?? 0) : 0)
@@ -75,6 +82,7 @@ export class OperationLog {
     return this.unchecked === 0 ? transactions : transactions.filter(({ id }) => !this.#uncheckedIds.has(hashKey(id)))
   }
 
+  /** Writes a block reading to the journal, if it has room. */
   read(reading: BlockReading): void {
     if (this.isFull) return
     const size = 1 + (reading.transactions?.length ?? 0) + Object.keys(reading.commitments?.computed ?? {}).length
@@ -84,6 +92,7 @@ export class OperationLog {
     this.#append({ kind: 'block-reading', reading })
   }
 
+  /** Writes the queued operations to the journal. */
   flush(): void {
     if (this.#unwritten.length > 0) this.#append({ kind: 'operations', operations: this.#unwritten })
     this.#unwritten = []

@@ -10,6 +10,7 @@ import type { SenderParts } from './sender.ts'
 /** Besides what its transactions usually cost, a call may spend the remaining fees divided by this. */
 const SPARE_PART = 16n
 
+/** Passes all spending of a workload to the wallets, and keeps it within `spec.load.limit`. */
 export class OrderDesk {
   /** This is the last reason for which a wallet did not send an order. */
   whyUnsent: string | undefined
@@ -44,7 +45,7 @@ export class OrderDesk {
     return isSpent ? `spec.load.limit.fees allows only ${this.#limit.fees}` : undefined
   }
 
-  /** Takes the next step of a preparation, with half of the remaining fees at most. */
+  /** Takes the next step of funding accounts, with half of the remaining fees at most. Never rejects. */
   async prepare<Step extends WalletPreparation>(
     takeStep: (budget: string | undefined) => Promise<Step>,
   ): Promise<Step | WalletPreparation> {
@@ -81,6 +82,7 @@ export class OrderDesk {
     return undefined
   }
 
+  /** Sends as many of the orders as the limit allows, and returns one answer for each order. Never rejects. */
   readonly send: SenderParts['send'] = async ({ wallet }, wanted) => {
     const orders = wanted.slice(0, this.#transactions).map(order => ({ ...order, serial: this.#serial++ }))
     const budget = this.#budgetFor(orders.length)
@@ -100,12 +102,14 @@ export class OrderDesk {
     return wanted.map((_, position) => answers[position] ?? { kind: 'unsent', reason: 'the limit is reached' })
   }
 
+  /** Returns the fees that one call with this many orders may spend. */
   #budgetFor(orders: number): bigint {
     const usual = this.#highestCost === undefined ? this.#fees / 2n : 2n * this.#highestCost * BigInt(orders)
     const wanted = usual + this.#fees / SPARE_PART
     return wanted < this.#fees ? wanted : this.#fees
   }
 
+  /** Subtracts the cost of a sent transaction from the limit, or gives an unsent order back to it. */
   #charge(answer: SentTransaction | UnsentOrder): void {
     if (answer.kind === 'unsent') {
       this.#transactions++

@@ -2,6 +2,8 @@
 //
 // The wallet's own keys are read again and again anyway. Any other key is read once its write is so old that the node
 // must show it. One node reads it in any case, and the others as far as their share of the reads allows.
+//
+// A *key* is an entry of the chain's state, such as a balance. A *visit* is one round of queries to a node (reader.ts).
 
 import { hashKey } from '../../api/values/hash.ts'
 import type { SentTransaction } from '../../api/workload/wallet.ts'
@@ -86,6 +88,7 @@ export class KeyReadBack {
     return due
   }
 
+  /** Returns the keys that the workload's transactions in these blocks have written. */
   #keysOf(blocks: readonly FollowedBlock[]): string[] {
     const executions = blocks.flatMap(({ executions = [] }) => executions)
     return [...new Set(executions.flatMap(({ id }) => this.#keys.get(hashKey(id)) ?? []))]

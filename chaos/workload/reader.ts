@@ -1,4 +1,6 @@
-// Decides when each node is asked what: before the first transaction, during the run, and at its end.
+// Decides when the workload queries each node, and about what. The *opening* reads come before the first transaction,
+// and the *closing* reads at the end of the run. In between each node gets regular *visits*, which are rounds of
+// queries that node-visitor.ts makes. A *key* is an entry of the chain's state, such as a balance.
 
 import { hashKey } from '../../api/values/hash.ts'
 import type { Operation } from '../../api/workload/operations.ts'
@@ -74,7 +76,7 @@ export class WorkloadReader {
     this.#nodes = nodes
     this.#freshReads = 0
     for (const node of log.takesQueries ? nodes : []) {
-      const visited = this.#of(node)
+      const visited = this.#stateOf(node)
       if (visited.visit || now() < visited.dueAt) continue
       // Visits at a fixed interval would always meet the same moment of a block.
       visited.dueAt = now() + everyMs * (0.5 + rng())
@@ -106,10 +108,10 @@ export class WorkloadReader {
     const fresh = keysOf(sent.filter(({ height }) => height !== undefined)).slice(-1)
     if (fresh.length === 0 || !this.#readsState || !this.#parts.log.takesQueries) return
     const others = this.#nodes.filter(({ name }) => name !== source || this.#nodes.length === 1)
-    const free = others.filter(node => !this.#of(node).isReadingFresh)
+    const free = others.filter(node => !this.#stateOf(node).isReadingFresh)
     const [node] = sample(free, 1, this.#parts.rng)
     if (!node || this.#freshReads++ >= FRESH_READS) return
-    const visited = Object.assign(this.#of(node), { isReadingFresh: true })
+    const visited = Object.assign(this.#stateOf(node), { isReadingFresh: true })
     void visited.reader.ask(node, readsOf(fresh)).then(() => Object.assign(visited, { isReadingFresh: false }))
   }
 
@@ -143,11 +145,15 @@ export class WorkloadReader {
     await Promise.all(closing)
   }
 
+  /** Counts the transactions in the blocks of all nodes, and those of them that were looked up by their ids. */
   countLookups(): { due: number; made: number } {
     const counts = this.#visited.values().map(({ reader }) => reader.countLookups())
     return counts.reduce((a, b) => ({ due: a.due + b.due, made: a.made + b.made }), { due: 0, made: 0 })
   }
 
+  /**
+   * True while the journal has every sent transaction. Otherwise the judge could not check the values that are read.
+   */
   get #readsState(): boolean {
     return this.#parts.log.unchecked === 0
   }
@@ -168,7 +174,7 @@ export class WorkloadReader {
 
   /** Reads these keys at a node. Returns whether it has answered for all of them. */
   async #read(node: ReadNode, keys: ReadonlySet<string>): Promise<boolean> {
-    const answers = await this.#of(node).reader.ask(node, readsOf(keys))
+    const answers = await this.#stateOf(node).reader.ask(node, readsOf(keys))
     return answers.filter(({ outcome }) => outcome === 'ok').length === keys.size
   }
 
@@ -185,7 +191,7 @@ export class WorkloadReader {
 
   /** Runs the work after the node's present visit. */
   async #visit(node: ReadNode, work: (visited: VisitedNode) => Promise<void>): Promise<void> {
-    const visited = this.#of(node)
+    const visited = this.#stateOf(node)
     while (visited.visit) await visited.visit
     visited.visit = work(visited).finally(() => {
       visited.visit = undefined
@@ -193,7 +199,8 @@ export class WorkloadReader {
     await visited.visit
   }
 
-  #of({ name, startedAt }: ReadNode): VisitedNode {
+  /** Returns what is kept about the node between its visits. */
+  #stateOf({ name, startedAt }: ReadNode): VisitedNode {
     return this.#visited.getOrInsertComputed(name, () => ({
       reader: new NodeVisitor(this.#parts),
       firstStart: startedAt,

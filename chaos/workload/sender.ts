@@ -1,4 +1,7 @@
 // Sends transactions at a rate, to some nodes in turn. What a slow or silent node cannot take goes to the others.
+//
+// The caller calls `step` several times a second. A *cursor* is what an account's next transaction builds on, such as a
+// nonce, and accounts.ts keeps track of them.
 
 import type { SentTransaction, TransactionOrder, UnsentOrder, Wallet, WalletTerms } from '../../api/workload/wallet.ts'
 import { required } from '../../foundation/required.ts'
@@ -95,7 +98,7 @@ export class LoadSender {
   readonly #unclear = new Map<string, { readonly since: number; readonly dueAt: number }>()
   #latestStep: SenderStep | undefined
   #steppedAt: number
-  /** The first transaction does not wait, however low the rate is. */
+  /** This many transactions are due. It begins at 1, so that the first does not wait, however low the rate is. */
   #due = 1
   #turn = 0
 
@@ -137,9 +140,10 @@ export class LoadSender {
     const other = nodes.values().find(({ isCurrent }) => isCurrent)
     const waiting = this.#pool.all.filter(account => account.pending > 0 && this.#needsCheck(account))
     const checkerOf = ({ node }: SendingAccount) => (node === undefined ? undefined : nodes.get(node)) ?? other
-    for (const [node, accounts] of Map.groupBy(waiting, checkerOf)) if (node) void this.#check(node, accounts)
+    for (const [node, accounts] of Map.groupBy(waiting, checkerOf)) if (node) void this.#checkCursors(node, accounts)
   }
 
+  /** Counts the accounts that cannot send, because they have lost their funds or have an unexpected cursor. */
   get strandedAccounts(): number {
     return this.#pool.all.filter(({ isStranded }) => isStranded).length
   }
@@ -150,6 +154,7 @@ export class LoadSender {
     return this.#fullAt.size > 0 && all.length > 0 && all.every(it => (it.lastExecuted?.sentAt ?? 0) < time)
   }
 
+  /** Hands the transactions that are due to the nodes that have room for a request, in turn. */
   #sendDue(): void {
     const { targets, rate, stepMs, blockIntervalMs, isWorking } = this.#step
     const isFree = ({ name }: SendingNode): boolean => {
@@ -164,11 +169,12 @@ export class LoadSender {
     while (this.#due >= 1 && targets.some(isFree)) {
       const node = required(targets[this.#turn++ % targets.length], 'the next target')
       const most = this.#unclear.has(node.name) ? 1 : node.terms.batch
-      if (isFree(node)) void this.#request(node, Math.min(part, most, Math.floor(this.#due)))
+      if (isFree(node)) void this.#sendBatch(node, Math.min(part, most, Math.floor(this.#due)))
     }
   }
 
-  async #request(node: SendingNode, count: number): Promise<void> {
+  /** Makes one request for `count` transactions. Those that the node could not send become due again. */
+  async #sendBatch(node: SendingNode, count: number): Promise<void> {
     const { name } = node
     this.#due -= count
     this.#open.set(name, (this.#open.get(name) ?? 0) + 1)
@@ -188,7 +194,7 @@ export class LoadSender {
     const wanted = Math.ceil(part * (this.#step.isWorking ? usedShare : USED_SHARE.inFaults))
     this.#pool.supply(node.name, wanted, part, node.isCurrent)
     const unchecked = this.#pool.of(node.name).filter(account => this.#needsCheck(account))
-    if (unchecked.length > 0) await this.#check(node, unchecked)
+    if (unchecked.length > 0) await this.#checkCursors(node, unchecked)
     const chosen = this.#pool.choose(node.name, wanted, count)
     if (this.#step.rate === 0 || (hasAccounts && chosen.length === 0)) return 0
     const orders = chosen.map(account => {
@@ -207,12 +213,13 @@ export class LoadSender {
     })
     if (sent.some(({ isPoolFull }) => isPoolFull)) this.#fullAt.set(node.name, now())
     if (sent.length === 0) return 0
-    if (hasAccounts) this.#noteClarity(node.name, sent)
+    if (hasAccounts) this.#noteUnclearAnswers(node.name, sent)
     onSent(sent, node.name, start)
     return sent.length
   }
 
-  #noteClarity(node: string, sent: readonly SentTransaction[]): void {
+  /** Slows down the sending to a node whose answers all had the outcome `unknown`, until it gives a clear one. */
+  #noteUnclearAnswers(node: string, sent: readonly SentTransaction[]): void {
     if (sent.some(({ outcome, isPoolFull }) => outcome !== 'unknown' || isPoolFull))
       return void this.#unclear.delete(node)
     const now = this.#parts.now()
@@ -220,14 +227,15 @@ export class LoadSender {
     this.#unclear.set(node, { since, dueAt: now + Math.min(PROBE_MS.most, Math.max(PROBE_MS.least, now - since)) })
   }
 
+  /** Returns whether it is time to read the account's cursor again. */
   #needsCheck({ isBusy, isHalted, pending, checkedAt }: SendingAccount): boolean {
     if (isBusy || (pending === 0 && !isHalted && Number.isFinite(checkedAt))) return false
     const isNeeded = isHalted || 2 * pending >= this.#pool.maxPending
-    return this.#parts.now() - checkedAt >= this.#lengthOf(CHECK) / (isNeeded ? 4 : 1)
+    return this.#parts.now() - checkedAt >= this.#durationMs(CHECK) / (isNeeded ? 4 : 1)
   }
 
   /** Reads the cursors of these accounts at a node, and gives up what is lost. */
-  async #check(node: SendingNode, accounts: readonly SendingAccount[]): Promise<void> {
+  async #checkCursors(node: SendingNode, accounts: readonly SendingAccount[]): Promise<void> {
     for (const account of accounts) account.isBusy = true
     const indices = accounts.map(({ index }) => index)
     const cursors = await readCursors(node, indices)
@@ -235,7 +243,7 @@ export class LoadSender {
     const settle = async (account: SendingAccount, position: number): Promise<void> => {
       const couldMove = cursors && this.#step.isWorking && node.isCurrent && node.name === account.node
       if (couldMove && Number.isFinite(account.checkedAt))
-        account.stuckMs += Math.min(now - account.checkedAt, this.#lengthOf(CHECK))
+        account.stuckMs += Math.min(now - account.checkedAt, this.#durationMs(CHECK))
       if (cursors) account.read(cursors[position] ?? null, node.isCurrent)
       if (couldMove && account.oldest?.cursor === cursors[position]) await this.#giveUpIfLost(account)
       account.checkedAt = now
@@ -244,12 +252,13 @@ export class LoadSender {
     await Promise.all(accounts.map(settle))
   }
 
+  /** Gives up the account's pending transactions if the oldest has waited too long, and its node does not have it. */
   async #giveUpIfLost(account: SendingAccount): Promise<void> {
     const { id, outcome, node, sentAt } = required(account.oldest, 'the oldest pending transaction')
     const holder = this.#step.nodes.get(node)
     const hadNoRoom = this.#parts.mayOverflow && (this.#fullAt.get(node) ?? -Infinity) >= sentAt
     const isDoubtful = outcome !== 'ok' || hadNoRoom || (this.#hasRestarted(account) && !this.#parts.keepsMempool)
-    if (!holder || account.stuckMs < this.#lengthOf(isDoubtful ? PATIENCE.doubtful : PATIENCE.accepted)) return
+    if (!holder || account.stuckMs < this.#durationMs(isDoubtful ? PATIENCE.doubtful : PATIENCE.accepted)) return
     const canAsk = id !== undefined && holder.terms.queries.includes('lookup')
     const answers = canAsk ? await holder.wallet.query([{ kind: 'lookup', id }]).catch(() => undefined) : []
     const isAlive = answers?.some(it => it.kind === 'lookup' && (it.found === 'pool' || it.succeeded)) ?? true
@@ -263,7 +272,8 @@ export class LoadSender {
     return node !== undefined && node.startedAt !== oldest?.startedAt
   }
 
-  #lengthOf({ blocks, ms }: typeof CHECK): number {
+  /** Returns the longer of the two times, `ms` and `blocks` block intervals. */
+  #durationMs({ blocks, ms }: typeof CHECK): number {
     return Math.max(ms, blocks * this.#step.blockIntervalMs)
   }
 }

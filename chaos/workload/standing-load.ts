@@ -55,11 +55,12 @@ export class StandingLoad {
     this.#yieldsUntil = performance.now() + ms
   }
 
-  /** Resolves when the signal aborts. */
+  /** Sends the load and counts its results in the metrics, until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     if (this.#parts.rate > 0) await Promise.all([this.#keepSending(signal), this.#keepCounting(signal)])
   }
 
+  /** Sends at the rate, except while the node is not ready or a run has suspended the sending. */
   async #keepSending(signal: AbortSignal): Promise<void> {
     const { wallet, index = 0, rate, blockIntervalMs, isReady } = this.#parts
     let sender: LoadSender | undefined
@@ -88,6 +89,7 @@ export class StandingLoad {
     }
   }
 
+  /** Prepares the wallet, and returns what it can do. Returns undefined while it cannot send. */
   async #readTerms(): Promise<WalletTerms | undefined> {
     try {
       const wallet = this.#parts.wallet()
@@ -101,6 +103,7 @@ export class StandingLoad {
     return undefined
   }
 
+  /** Counts the node's answers in the metrics, and remembers the accepted transactions until a block has them. */
   #noteSent(sent: readonly SentTransaction[]): void {
     const received = this.#parts.metrics.get('trellis_node_transactions_received_total')
     for (const { id, outcome, isPoolFull, reason } of sent) {

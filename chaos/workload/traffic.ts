@@ -1,4 +1,8 @@
 // Sends all transfers of a run: its streams of transactions, and conflicting transactions to the two sides of each cut.
+//
+// A *stream* is transactions at one rate to some nodes. A *bulk* stream carries a heavy load, and a *modest* one a
+// light load that is checked in full. A *cut* is a partition. A *cursor* is what an account's next transaction builds
+// on, such as a nonce, so two transactions with the same cursor conflict.
 
 import type { SentTransaction, WalletTerms } from '../../api/workload/wallet.ts'
 import { required } from '../../foundation/required.ts'
@@ -31,13 +35,14 @@ export interface LastSends {
 }
 
 export class WorkloadTraffic {
+  /** This many transactions were due and were not sent, because no node could take them in time. */
   skipped = 0
-  /** This is undefined while the whole rate is sent. */
+  /** This is set while the sending winds down after the heal. It is undefined while the whole rate is sent. */
   last: LastSends | undefined
   readonly #parts: TrafficParts
   readonly #streams: readonly (LoadStream & { readonly sender: LoadSender })[]
   /** These are the accounts for conflicts in the order of their next use, with the cursors that they have used. */
-  readonly #rivals: { readonly account: number; readonly used: Set<string> }[]
+  readonly #conflictAccounts: { readonly account: number; readonly used: Set<string> }[]
   readonly #cuts = new Set<string>()
   /** These two say for each node when its last request began, and when its last accepted request did. */
   readonly #triedAt = new Map<string, number>()
@@ -48,7 +53,7 @@ export class WorkloadTraffic {
     this.#parts = parts
     const free = Array.from({ length: terms.accounts }, (_, account) => account)
     const kept = free.length > 2 ? Math.ceil(CONFLICT_SHARE * free.length) : 0
-    this.#rivals = free.splice(free.length - kept).map(account => ({ account, used: new Set() }))
+    this.#conflictAccounts = free.splice(free.length - kept).map(account => ({ account, used: new Set() }))
     // Each stream needs an account of its own.
     const streams = parts.streams.slice(-free.length)
     this.#streams = streams.map(stream => {
@@ -83,7 +88,7 @@ export class WorkloadTraffic {
       if (this.last) {
         // A node also accepts transactions behind one for which it had no room.
         const jammed = sender.isJammedSince(this.last.since) ? this.last.nodes : []
-        const targets = isBulk ? [] : all.filter(({ name }) => jammed.includes(name) || this.#owesAcceptance(name))
+        const targets = isBulk ? [] : all.filter(({ name }) => jammed.includes(name) || this.#needsLastSend(name))
         sender.step({ ...step, targets, rate: targets.length > 0 ? PROBING_RATE : 0 })
       } else {
         const own = all.filter(({ name }) => nodes.has(name))
@@ -102,7 +107,8 @@ export class WorkloadTraffic {
     }
   }
 
-  #owesAcceptance(node: string): boolean {
+  /** Returns whether the node did not accept its last request, or has yet to accept one after the heal. */
+  #needsLastSend(node: string): boolean {
     const { since, nodes } = required(this.last, 'the plan of the last sends')
     const triedAt = this.#triedAt.get(node) ?? 0
     const acceptedAt = this.#acceptedAt.get(node) ?? 0
@@ -119,9 +125,9 @@ export class WorkloadTraffic {
   async #sendConflicts(sides: readonly (readonly SendingNode[])[]): Promise<void> {
     const { send, onSent, now } = this.#parts
     let pairs = 0
-    for (let tries = 0; tries < this.#rivals.length && pairs < CONFLICTS_PER_CUT; tries++) {
-      const rival = required(this.#rivals.shift(), 'an account for conflicts')
-      this.#rivals.push(rival)
+    for (let tries = 0; tries < this.#conflictAccounts.length && pairs < CONFLICTS_PER_CUT; tries++) {
+      const rival = required(this.#conflictAccounts.shift(), 'an account for conflicts')
+      this.#conflictAccounts.push(rival)
       const { account, used } = rival
       const nodes = sides.map(side => required(side[tries % side.length], 'a node of a side'))
       const [cursor, other] = (await Promise.all(nodes.map(node => readCursors(node, [account])))).flat()

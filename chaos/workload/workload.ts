@@ -3,6 +3,9 @@
 //
 // It begins with an opening, in which it funds its accounts and reads the first state. It then works in short steps,
 // each of which starts the requests that are due. At the end it winds down and makes the closing reads.
+//
+// A *wallet* sends transactions to one node and queries it, and its *terms* say what it can do. A *cursor* is what an
+// account's next transaction builds on, such as a nonce.
 
 import { MAX_FUNDING_SENDS, type Operation } from '../../api/workload/operations.ts'
 import type { Wallet, WalletPreparation, WalletTerms } from '../../api/workload/wallet.ts'
@@ -95,7 +98,8 @@ export class Workload {
   #sending: WorkloadFacts['sending']
   #stopped: WorkloadFacts['stopped']
   #hasSent = false
-  #top = { height: 0, at: 0 }
+  /** This is the highest head of the last round, and the time at which that height was first seen. */
+  #highestHead = { height: 0, at: 0 }
   #closings = { count: 0, dueAt: 0 }
 
   constructor(parts: WorkloadParts) {
@@ -133,12 +137,12 @@ export class Workload {
       this.#step()
       if (now() < recordAt) continue
       recordAt = now() + REFRESH_MS
-      this.#record()
+      this.#recordFacts()
     }
     this.#ended.abort(new Error('the run ended before the answer came'))
     this.#step()
     await Promise.all([opening, pause(1)])
-    this.#record()
+    this.#recordFacts()
   }
 
   /** True while the workload is on its way to the first transaction, for which the faults should wait. */
@@ -206,14 +210,14 @@ export class Workload {
     const { blocks, reader } = this.#reading
     if (isLast || now() >= this.#closings.dueAt) {
       blocks.retry(highest.chain)
-      await this.#settle(blocks, signal)
+      await this.#awaitOpenRequests(blocks, signal)
       const closed = new AbortController()
       void reader.close(highest.chain, record.operations ?? []).then(() => closed.abort())
       await pause(CLOSING_MS, AbortSignal.any([signal, closed.signal]))
       this.#closings.dueAt = now() + Math.min(REFRESH_MS, ++this.#closings.count * STEP_MS.most)
     }
-    await this.#settle(blocks, signal)
-    this.#record()
+    await this.#awaitOpenRequests(blocks, signal)
+    this.#recordFacts()
   }
 
   /**
@@ -239,7 +243,8 @@ export class Workload {
     return this.#traffic !== undefined || this.#parts.record.operations !== undefined
   }
 
-  async #settle(blocks: BlockReader, signal: AbortSignal): Promise<void> {
+  /** Keeps taking steps until no send and no reading of a block is open, for at most `SETTLE_MS`. */
+  async #awaitOpenRequests(blocks: BlockReader, signal: AbortSignal): Promise<void> {
     for (let waitedMs = 0; waitedMs < SETTLE_MS && !signal.aborted; waitedMs += STEP_MS.least) {
       this.#step()
       if (blocks.isIdle && this.#desk.isIdle) return
@@ -259,8 +264,9 @@ export class Workload {
     const reason = this.#log.isFull ? 'the journal has no room for more operations' : this.#desk.whySpent
     if (reason !== undefined) this.#stopped ??= { at: now(), reason }
     if (this.#stopped || this.#ended.signal.aborted) this.windDown({ since: 0, nodes: [] })
-    if (highestHead(round) !== this.#top.height) this.#top = { height: highestHead(round), at: now() }
-    const isGrowing = !emptyBlocks || now() - this.#top.at < Math.max(REFRESH_MS, STILL_BLOCKS * blockIntervalMs)
+    if (highestHead(round) !== this.#highestHead.height) this.#highestHead = { height: highestHead(round), at: now() }
+    const isGrowing =
+      !emptyBlocks || now() - this.#highestHead.at < Math.max(REFRESH_MS, STILL_BLOCKS * blockIntervalMs)
     const cuts = record.windows.filter(it => it.sides.length > 1 && it.injectedAt !== null && it.liftedAt === null)
     const sending = new Map(nodes.filter(node => !this.#stopped && canSend(node)).map(node => [node.name, node]))
     const stepMs = this.#stepMs
@@ -273,6 +279,7 @@ export class Workload {
     return nodes
   }
 
+  /** Creates the readers of blocks and of state, which begin at the heads of this round. */
   #createReaders({ views }: RunRound) {
     const { record, now, heightOf } = this.#parts
     const log = this.#log
@@ -302,6 +309,7 @@ export class Workload {
     })
   }
 
+  /** Asks the node's wallet what it can do. If it cannot send, this notes why, and the next try is due later. */
   async #readTerms(node: string): Promise<void> {
     const known = required(this.#wallets.get(node), 'the wallet of', node)
     known.dueAt = Number.POSITIVE_INFINITY
@@ -344,7 +352,8 @@ export class Workload {
       // The funding of the generator changes a key, so it comes before the opening reads.
       if (canPay && !(await this.#openGenerator())) continue
       const { reader } = this.#reading
-      if (canPay && ((await reader.open(nodes)) || ++tries === OPENING_TRIES)) return this.#begin(node, cursors, reader)
+      if (canPay && ((await reader.open(nodes)) || ++tries === OPENING_TRIES))
+        return this.#beginSending(node, cursors, reader)
     }
   }
 
@@ -372,6 +381,7 @@ export class Workload {
     return true
   }
 
+  /** Takes the next step of funding the workload's accounts through this node. */
   #prepare({ wallet }: ReadNode): Promise<WalletPreparation> {
     const sparesUser = !maySpend(this.#parts.record.testnet.load)
     return this.#spend(
@@ -392,7 +402,7 @@ export class Workload {
       })
     const known = this.#payers.length
     this.#payers = [...new Set([...this.#payers, ...(step.payers ?? [])])].slice(0, MAX_PAYERS)
-    if (this.#payers.length > known) this.#record()
+    if (this.#payers.length > known) this.#recordFacts()
     return step
   }
 
@@ -408,7 +418,8 @@ export class Workload {
     }
   }
 
-  #begin({ terms }: ReadNode, cursors: readonly (string | null)[], reader: WorkloadReader): void {
+  /** Plans the load, and creates the senders. The next step then sends the first transactions. */
+  #beginSending({ terms }: ReadNode, cursors: readonly (string | null)[], reader: WorkloadReader): void {
     const { record, lengthMs, now } = this.#parts
     const usualRate = Math.min(...this.#findNodes().flatMap(node => node.terms.usualRate ?? []))
     this.#streams = planLoad(record.testnet, lengthMs, usualRate)
@@ -430,10 +441,11 @@ export class Workload {
         this.#sending ??= { from: start }
       },
     })
-    this.#record()
+    this.#recordFacts()
   }
 
-  #record(): void {
+  /** Writes the queued operations, and the workload's present counts and obstacles, into the journal. */
+  #recordFacts(): void {
     const whyNoWallet = this.#wallets.size === 0 ? 'Trellis has no wallet for these nodes' : undefined
     const whyNoSending = this.#parts.record.testnet.load.whyNoSending ?? whyNoWallet
     const strandedAccounts = this.#traffic?.strandedAccounts ?? 0

@@ -1,4 +1,5 @@
-// Runs the user's steps, and one try of any command.
+// Runs the user's own commands during a run. A *step* is a command among the faults (the fault `run`). The checks in
+// user-checks.ts use `tryCommand` for each of their tries.
 
 import { stripVTControlCharacters } from 'node:util'
 import { type CommandRun, MAX_OUTPUT_CHARS, type UserCommand } from '../../../api/experiment/commands.ts'

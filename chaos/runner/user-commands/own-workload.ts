@@ -66,7 +66,7 @@ export class OwnWorkload {
     const reader = new ReportedOperations({ urls, node, launchedAt: Date.now(), delayMs: commands.outputDelayMs ?? 0 })
     const started = Promise.withResolvers<void>()
     const signal = AbortSignal.any([session.signal, this.#stopped.signal])
-    const onOutput = (text: string): void => session.workload.report(this.#read(text, reader))
+    const onOutput = (text: string): void => session.workload.report(this.#parseOutput(text, reader))
     recorder.set({ ownWorkload: {} })
     this.#ended = this.#program
       .run({ id: 'workload', node, isLasting: true, onStart: started.resolve, onOutput, signal })
@@ -74,7 +74,7 @@ export class OwnWorkload {
         if (!signal.aborted) this.#giveUp(`${problem ?? exitText(exitCode)}, but must run until Trellis ends it`)
       })
       .catch(error => this.#giveUp(`could not run: ${reasonOf(error)}`))
-      .then(() => this.#record())
+      .then(() => this.#recordEnd())
     await Promise.race([started.promise, this.#ended])
     await this.#expectOperation(0, 'of its start')
     if (this.#problem) session.abort(`your workload ${this.#problem}`)
@@ -106,7 +106,8 @@ export class OwnWorkload {
     await this.#ended
   }
 
-  #read(text: string, reader: ReportedOperations): Operation[] {
+  /** Returns the operations in the lines that this piece of output completes. A wrong line ends the workload. */
+  #parseOutput(text: string, reader: ReportedOperations): Operation[] {
     const lines = (this.#unfinished + text).split('\n')
     this.#unfinished = required(lines.pop(), 'the last line').slice(0, MAX_LINE_CHARS)
     const at = Date.now()
@@ -119,7 +120,7 @@ export class OwnWorkload {
         if (!found) this.#otherOutput.add(`${line}\n`)
         else operations.push(found)
       } catch (error) {
-        const quoted = truncated(this.#recorded(line), MAX_QUOTED_CHARS)
+        const quoted = truncated(this.#sanitized(line), MAX_QUOTED_CHARS)
         this.#giveUp(`has a mistake in line ${this.#counts.lines}: ${(error as Error).message}. The line is ${quoted}`)
       }
     this.#counts.operations += operations.length
@@ -127,19 +128,22 @@ export class OwnWorkload {
     return operations
   }
 
+  /** Stops the workload, and keeps the first problem for the record. */
   #giveUp(problem: string): void {
-    this.#problem ??= truncated(this.#recorded(problem), MAX_PROBLEM_CHARS)
+    this.#problem ??= truncated(this.#sanitized(problem), MAX_PROBLEM_CHARS)
     this.#stopped.abort()
   }
 
-  #record(): void {
-    const output = this.#recorded(this.#otherOutput.text, MAX_OUTPUT_CHARS)
+  /** Records that the workload has ended, with its number of operations and its problem, if it had one. */
+  #recordEnd(): void {
+    const output = this.#sanitized(this.#otherOutput.text, MAX_OUTPUT_CHARS)
     const failure = this.#problem && { problem: this.#problem, output }
     const endedAt = this.#session.now()
     this.#session.recorder.set({ ownWorkload: { operations: this.#counts.operations, endedAt, ...failure } })
   }
 
-  #recorded(text: string, maxChars = Infinity): string {
+  /** Returns the text without secrets and control characters, cut to its last `maxChars` characters. */
+  #sanitized(text: string, maxChars = Infinity): string {
     return recordedText(requireCommands(this.#session.target), text, maxChars)
   }
 }

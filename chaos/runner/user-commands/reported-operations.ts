@@ -130,12 +130,17 @@ export class ReportedOperations {
     return checked(operationSchema, { ...line, outcome, ...this.#keysOf(line), ...placed })
   }
 
+  /** Returns the name of the node that the line names by its name or URL. Throws if there is no such node. */
   #nodeOf({ node = this.#place.node }: Line): string {
     const found = this.#nodes.get(node) ?? this.#nodes.get(hostOf(node))
     if (found) return found
     throw new Error(`\`node\` is unknown; write the name or the URL of one of ${listed([...this.#place.urls.keys()])}`)
   }
 
+  /**
+   * Returns the line's keys with the prefix of the user's workload. A read of a key that no `send` has named gets the
+   * outcome `unknown`, because it cannot be checked.
+   */
   #keysOf({ kind, key, value, changes = [] }: Line): object {
     if (kind === 'read' && key !== undefined) {
       const blind = { outcome: 'unknown', reason: 'no `send` of your workload has named this key' }

@@ -1,4 +1,6 @@
 // Runs the user's checks: once at the end, or again and again from the steady state to the end of the observation.
+//
+// A *try* is one execution of a check. It is a *pass* if it succeeds, and otherwise a *miss*.
 
 import { CANNOT_TELL, MAX_OUTPUT_CHARS } from '../../../api/experiment/commands.ts'
 import {
@@ -82,7 +84,7 @@ async function runCheck(session: Session, check: UserCheck, ending: AbortSignal,
     'the record of check',
     name,
   )
-  let edges = 0
+  let faultChanges = 0
   let kept = 0
   /** This is the last miss that was kept, unless a try has succeeded since. */
   let missed: CheckTry | undefined
@@ -94,8 +96,8 @@ async function runCheck(session: Session, check: UserCheck, ending: AbortSignal,
       if (exitCode === 0) {
         const moments = record.windows.flatMap(({ injectedAt, liftedAt }) => [injectedAt, liftedAt])
         const seen = moments.filter(at => at && at <= to).length
-        if (seen !== edges || missed) {
-          edges = seen
+        if (seen !== faultChanges || missed) {
+          faultChanges = seen
           kept = 0
           missed = undefined
         }

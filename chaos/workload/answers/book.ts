@@ -1,5 +1,6 @@
-// Compares each whole answer of a client with an earlier answer about the same subject, such as a block, and picks the
-// differences that the record needs. Pure.
+// Compares what clients answer about the same subject, such as a block, between nodes and over time, and picks the
+// differences that the record needs as examples. It compares the whole JSON of the answers. The survey (survey.ts)
+// feeds it. Pure.
 
 import type { AnswerCheck, AnswerPair, CollectedAnswer, GivenAnswer } from '../../../api/observing/answers.ts'
 import { differencesOf, fieldOf, isAllowed } from '../../model/chain/answer-differences.ts'
@@ -11,6 +12,7 @@ const ENTRY_CHARS = 256
 /** The record gets `each` examples of a difference in one field between two nodes, and at most `chars` of text. */
 const EXAMPLES = { each: 2, chars: 8 * 1_024 * 1_024 }
 
+/** The node that gave an answer, with its build and the time. */
 type Giver = Pick<GivenAnswer, 'node' | 'build' | 'at'>
 
 export class AnswerBook {

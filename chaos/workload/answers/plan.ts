@@ -1,4 +1,6 @@
-// Decides which blocks one node is asked about next, and which outcomes of the questions the record needs. Pure.
+// Plans the survey of one node. The *survey* (survey.ts) asks all nodes the same questions about the same blocks, so
+// that their answers can be compared. The plan decides which blocks the next call asks about, and which outcomes the
+// record needs. A *try* is one question about one block, and a *build* is a version of the client. Pure.
 
 import { MAX_SURVEYED_BLOCKS, type QuestionTry, type SurveyResult } from '../../../api/observing/answers.ts'
 import { dropOldest } from '../../../foundation/bounded-map.ts'
@@ -68,6 +70,7 @@ export class SurveyPlan {
     return this.#retries.size > 0
   }
 
+  /** True while the node has restarted, and has not been asked again about all earlier blocks. */
   get isReviewing(): boolean {
     return this.#unreviewed.size > 0
   }
@@ -130,7 +133,8 @@ export class SurveyPlan {
       else if (!retried.has(height) && this.#retries.size < RETRIED_BLOCKS) this.#retries.set(height, 0)
       const tries = questions.map(question => ({ ...question, height, depth, isRepeated: !fresh.has(height) }))
       return tries.filter(
-        each => this.#isNews(`${build} ${each.kind}`, each) || (retried.has(height) && !hasFailed && !each.error),
+        each =>
+          this.#isWorthRecording(`${build} ${each.kind}`, each) || (retried.has(height) && !hasFailed && !each.error),
       )
     })
   }
@@ -139,7 +143,7 @@ export class SurveyPlan {
    * Returns whether the record needs this try. It needs an answer that follows an error, or is the deepest of its
    * process. It needs every error, but only the first for a kind that no node of the build has answered.
    */
-  #isNews(key: string, { depth, error }: QuestionTry): boolean {
+  #isWorthRecording(key: string, { depth, error }: QuestionTry): boolean {
     if (error !== undefined) {
       const isNews = this.#offered.has(key) || !this.#failing.has(key)
       this.#failing.add(key)

@@ -71,12 +71,13 @@ export class AnswerSurvey {
     const surveys = record.testnet.nodes.map(({ name }) => {
       const ask = wallet(name)?.survey
       const plan = new SurveyPlan(offered, retryCalls)
-      return ask && this.#follow(name, ask, plan, signal)
+      return ask && this.#surveyNode(name, ask, plan, signal)
     })
     await Promise.all(surveys)
   }
 
-  async #follow(node: string, ask: Ask, plan: SurveyPlan, signal: AbortSignal): Promise<void> {
+  /** Calls one node at intervals until the signal aborts, and then once more to collect its last answers. */
+  async #surveyNode(node: string, ask: Ask, plan: SurveyPlan, signal: AbortSignal): Promise<void> {
     const { now, isStopped, append } = this.#parts
     const over = new AbortController()
     const endSoon = (): void => void pause(LAST_CALL_MS, over.signal).then(() => over.abort())
@@ -87,7 +88,7 @@ export class AnswerSurvey {
       isLast = signal.aborted
       const start = now()
       const chain = isLast ? undefined : this.#settledChainOf(node)
-      const call = () => this.#call(node, request => unlessAborted(ask(request), over.signal), plan, chain)
+      const call = () => this.#callNode(node, request => unlessAborted(ask(request), over.signal), plan, chain)
       try {
         const blocks = isStopped(node) ? 0 : await call()
         if (blocks === undefined) return over.abort()
@@ -109,7 +110,7 @@ export class AnswerSurvey {
    * Makes one call. Without a `chain` it asks nothing and only collects. Returns the number of blocks that the node was
    * asked about, or undefined if its API has no questions.
    */
-  async #call(node: string, ask: Ask, plan: SurveyPlan, chain: SettledChain | undefined) {
+  async #callNode(node: string, ask: Ask, plan: SurveyPlan, chain: SettledChain | undefined) {
     const { record, append, now } = this.#parts
     const { nodes } = record.testnet
     const { fresh, repeated } = chain ? plan.next(chain, this.#scope()) : { fresh: new Map(), repeated: [] }
@@ -133,6 +134,7 @@ export class AnswerSurvey {
     return blocks.length
   }
 
+  /** Returns what the plans of all nodes share now. */
   #scope(): SurveyScope {
     const { record, rounds } = this.#parts
     this.#fromHeight ??= Math.max(1, highestHead(rounds().find(({ views }) => views.length > 0)) - EARLIER_BLOCKS)
@@ -141,6 +143,7 @@ export class AnswerSurvey {
     return { stride, fromHeight: this.#fromHeight, heights: this.#heights, isHealing, rng: this.#rng }
   }
 
+  /** Keeps the height for repeated questions. If the list is full, the oldest of its later half is dropped. */
   #remember(height: number): void {
     if (this.#heights.includes(height)) return
     if (this.#heights.push(height) > MAX_HEIGHTS) this.#heights.splice(MAX_HEIGHTS / 2, 1)

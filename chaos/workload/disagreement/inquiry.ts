@@ -1,5 +1,7 @@
 // Asks the nodes how they executed a block as soon as they seem to disagree, because a later fault may restart or wipe
 // them. It records the lowest block on which they disagree, and decides no verdict (ADR 13).
+//
+// A *sign* is a hint in the record that a node has executed a block differently, such as another state root (signs.ts).
 
 import { pause } from '../../../foundation/async/pause.ts'
 import { unlessAborted } from '../../../foundation/async/unless-aborted.ts'
@@ -7,7 +9,7 @@ import { compareExecutions, type ExecutionAtNode, MAX_COMPARED_NODES } from '../
 import type { AnswerSurveyParts } from '../answers/survey.ts'
 import { type DisagreementSign, DisagreementSigns, signsAtEnd } from './signs.ts'
 
-const LOOK_MS = 250
+const POLL_EVERY_MS = 250
 /** A node that is paused must not hold up the comparison of the others for long. */
 const ANSWER_WITHIN_MS = 3_000
 /** The end of a run waits at most this long for the answers that are still open. */
@@ -38,15 +40,18 @@ export class DisagreementInquiry {
       this.#over.abort()
     })
     while (!ended.signal.aborted) {
-      await this.#follow(this.#signs.take(record))
-      await pause(LOOK_MS, ended.signal)
+      await this.#investigate(this.#signs.take(record))
+      await pause(POLL_EVERY_MS, ended.signal)
     }
-    await this.#follow([...this.#signs.take(record), ...signsAtEnd(record)])
+    await this.#investigate([...this.#signs.take(record), ...signsAtEnd(record)])
     this.#over.abort()
     await lastAnswers
   }
 
-  async #follow(signs: readonly DisagreementSign[]): Promise<void> {
+  /**
+   * Compares the nodes at the height of each sign, the lowest first, unless an equal or lower one is known to differ.
+   */
+  async #investigate(signs: readonly DisagreementSign[]): Promise<void> {
     const located = await Promise.all(
       signs.slice(0, MAX_WAITING_SIGNS).map(async ({ node, height }) => {
         const found = height ?? (await this.#ask(node))[0]?.height

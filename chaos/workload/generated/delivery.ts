@@ -1,4 +1,6 @@
-// Says what the answer of a node means for a signed draft. Pure.
+// Decides what the workload does with a signed transaction of the fault `transactions` once a node has answered: wait
+// for it, give it up, or send it again. A *draft* is such a transaction, which is either generated or *written* in the
+// experiment. Pure.
 
 import type { SendResult } from '../../../api/workload/operations.ts'
 

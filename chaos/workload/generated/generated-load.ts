@@ -124,10 +124,14 @@ export class GeneratedLoad {
 
   /** Sends, and follows what was sent, until the signal aborts. Never rejects. */
   async run(signal: AbortSignal): Promise<void> {
-    await Promise.all([this.#repeat(() => this.#step(signal), signal), this.#repeat(() => this.#fill(), signal)])
+    await Promise.all([
+      this.#repeatUntilAborted(() => this.#sendStep(signal), signal),
+      this.#repeatUntilAborted(() => this.#sendFiller(), signal),
+    ])
   }
 
-  async #repeat(step: () => Promise<void>, signal: AbortSignal): Promise<void> {
+  /** Runs `step` every `STEP_MS` while there is work. After an error the generator must be prepared again. */
+  async #repeatUntilAborted(step: () => Promise<void>, signal: AbortSignal): Promise<void> {
     const { now } = this.#parts
     while (!signal.aborted) {
       const nextAt = now() + STEP_MS
@@ -141,7 +145,8 @@ export class GeneratedLoad {
     }
   }
 
-  async #step(signal: AbortSignal): Promise<void> {
+  /** Resends the undelivered drafts, reads the outcomes, takes the drafts that are due, and signs and submits them. */
+  async #sendStep(signal: AbortSignal): Promise<void> {
     const { node, nodes, prepare } = this.#parts
     const generatorNode = nodes().find(({ name }) => name === node)
     if (!generatorNode) return this.#noteObstacle(`${node}, which has the generator, was down or behind`)
@@ -157,7 +162,7 @@ export class GeneratedLoad {
     if (signal.aborted) return
     const signed = await this.#carryOut(generatorNode.chain.height)
     if (signal.aborted) return
-    const byNode = Map.groupBy(signed, each => (this.#charge() ? this.#chooseNode(each) : undefined))
+    const byNode = Map.groupBy(signed, each => (this.#chargeDraft() ? this.#chooseNode(each) : undefined))
     await Promise.all([...byNode].map(([receiver, drafts]) => this.#submit(receiver, drafts)))
   }
 
@@ -172,8 +177,11 @@ export class GeneratedLoad {
     await Promise.all([...byNode].map(([receiver, drafts]) => this.#submit(receiver, drafts)))
   }
 
-  /** Lets the generator send the filler that the faults ask for. A full mempool includes full blocks. */
-  async #fill(): Promise<void> {
+  /**
+   * Lets the generator send *filler*, which are transactions that only fill blocks or the mempool, if a fault's shape
+   * asks for that. A full mempool includes full blocks.
+   */
+  async #sendFiller(): Promise<void> {
     const { node, nodes, generator, desk, append, now, isSilent } = this.#parts
     const orders = [...this.#supplies].map(({ order }) => order).filter(({ shape }) => fillTargetOf(shape))
     if (orders.length === 0 || isSilent() || this.#whyStopped !== undefined) return
@@ -195,6 +203,7 @@ export class GeneratedLoad {
     for (const { fault } of orders) append({ kind: 'filling', filling: { fault, at: now(), ...report } })
   }
 
+  /** Tells the generator which drafts were refused, and records the outcomes that it has found for pending ones. */
   async #readOutcomes(): Promise<void> {
     const outcomes = await this.#parts.generator.outcomes({ refused: this.#refused })
     this.#refused = []
@@ -229,6 +238,7 @@ export class GeneratedLoad {
     this.#waiting.push(...drafts.map(draft => ({ draft, supply, sinceHeight })))
   }
 
+  /** Returns whether the draft with this label has yet to be sent, or to get its outcome. */
   #isOpen(label: number): boolean {
     return this.#pending.has(label) || this.#waiting.some(({ draft }) => draft.label === label)
   }
@@ -263,12 +273,13 @@ export class GeneratedLoad {
     return signed
   }
 
+  /** Returns the fault's target nodes that can take transactions now. */
   #findReceivers({ order }: DraftSupply): GeneratingNode[] {
     return this.#parts.nodes().filter(({ name }) => order.nodes.includes(name))
   }
 
   /** Counts a draft against the limit of the file. Returns whether it may be sent. */
-  #charge(): boolean {
+  #chargeDraft(): boolean {
     const whySpent = this.#parts.desk.chargeGenerated()
     if (whySpent !== undefined) this.#stop(whySpent)
     return whySpent === undefined
@@ -283,6 +294,7 @@ export class GeneratedLoad {
     return chosen
   }
 
+  /** Submits the signed drafts to the node, and records the answers. It queues those that must be sent again. */
   async #submit(node: string | undefined, signed: readonly SignedDraft[]): Promise<void> {
     const wallet = this.#parts.nodes().find(({ name }) => name === node)?.wallet
     const labels = signed.map(({ draft }) => draft.label)
@@ -324,11 +336,13 @@ export class GeneratedLoad {
     this.#recordResults(results)
   }
 
+  /** Ends the sending for the rest of the run. */
   #stop(reason: string): void {
     this.#whyStopped = reason
     this.#noteObstacle(reason)
   }
 
+  /** Records why no drafts can be sent now, if that reason is new and a fault is sending. */
   #noteObstacle(reason: string): void {
     const obstacle = this.#whyStopped ?? recordedReason(reason)
     if (obstacle === this.#obstacle || this.#supplies.size === 0) return

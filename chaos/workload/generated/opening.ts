@@ -1,4 +1,6 @@
-// Finds the node whose generator a run uses, and prepares that generator.
+// Finds the node whose generator a run uses, and prepares that generator before the first fault. A *generator* runs in
+// a node's sidecar, and proposes and signs the transactions of the fault `transactions`. To prepare it means above all
+// to fund its accounts.
 
 import type { GeneratorOptions, GeneratorPreparation } from '../../../api/workload/generator.ts'
 import type { WalletPreparation } from '../../../api/workload/wallet.ts'
@@ -56,7 +58,7 @@ export class GeneratorOpening {
     const [best] = this.#failures
     const node = nodes.find(({ name }) => name === best?.[0])
     if (!best) return undefined
-    if (!node?.isCurrent) return void this.#waitFor(best[0])
+    if (!node?.isCurrent) return void this.#noteAbsent(best[0])
     this.#absentSteps = 0
     const { name, wallet, terms } = node
     const generator = wallet.generator?.(run)
@@ -77,7 +79,8 @@ export class GeneratorOpening {
     return undefined
   }
 
-  #waitFor(name: string): void {
+  /** Counts a step in which the node was down or behind, and gives up on the node after `MAX_ABSENT_STEPS`. */
+  #noteAbsent(name: string): void {
     this.reason = `${name} is down or behind`
     if (++this.#absentSteps < MAX_ABSENT_STEPS) return
     this.#absentSteps = 0

@@ -1,4 +1,5 @@
-// Works out which drafts of one `transactions` fault are due. Pure.
+// Works out which drafts of one `transactions` fault are due. A *draft* is one transaction or query. The fault either
+// has a rate at which drafts are generated, or a *written* list in which each has its time. Pure.
 
 import type { Draft } from '../../../api/workload/generator.ts'
 import type { DraftOrder } from '../../model/drafts.ts'
