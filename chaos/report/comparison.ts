@@ -17,6 +17,8 @@ export function compare(suite: Omit<Comparison, 'result' | 'runs'>, runs: readon
 
 /** Returns a text such as `3 of 6 runs passed, 1 failed, 2 not run`. */
 export function tallyText({ combinations, runs, unfit = [], passedBefore = [], shard }: Comparison): string {
+  if (combinations === 0 && passedBefore.length > 0)
+    return `nothing to run again, because ${plural(passedBefore.length, 'run')} passed before`
   const count = (result: Result): number => runs.filter(({ verdict }) => verdict.result === result).length
   const others = [
     [count('failed'), 'failed'],

@@ -157,7 +157,7 @@ export const powerLossRows = (record: RunRecord): CheckRow[] =>
 /** Returns the rows of the check. Points that the run did not reach get no row. */
 export function testnetRows(record: RunRecord, verdict: Verdict, clients: ClientFixes): CheckRow[] {
   const history = historyOf(record)
-  const start = ok('answers', `${plural(history.names.length, 'node')} report their head as the contract says`)
+  const start = ok('answers', `${plural(history.names.length, 'node')} reported a head as the contract says`)
   if (!record.steady) return [start, unsteadyRow(history, clients)]
   const { gaps = [] } = verdict
   const shown = new Set<Finding['id']>()

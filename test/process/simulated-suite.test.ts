@@ -86,5 +86,6 @@ test('the first failure can end a suite, and the next one runs only what did not
   const second = resultIn((await runSuite('-o json --rerun')).stdout)
   expect([second.result, ...namesIn(second)]).toEqual(['passed', 'b', 'c'])
   const third = await runSuite('--rerun')
-  expect([third.code, third.stdout]).toEqual([0, expect.stringContaining('0 of 0 runs passed, 3 more passed before')])
+  expect(third.code).toBe(0)
+  expect(third.stdout).toMatch(/^\S+ Passed: .*nothing to run again, because 3 runs passed before/)
 })

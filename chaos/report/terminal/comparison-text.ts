@@ -25,13 +25,16 @@ export function comparisonText(comparison: Comparison, options: LineOptions): st
       .map(line => `${INDENT}${line}`),
   ])
   const onlySeedsDiffer = comparison.runs.every(({ values }) => Object.keys(values).join() === 'seed')
-  return `${[
+  const figures = [
     ...(fits ? [title] : []),
     ...lines,
     '',
     ...wrap(COMPARISON_NOTE, columns),
     '',
     ...(onlySeedsDiffer ? distributionLines(comparison.runs) : []),
+  ]
+  return `${[
+    ...(comparison.runs.length > 0 ? figures : []),
     ...resultLines(comparison, tallyText(comparison), options),
     ...fidelityNote(comparison).flatMap(note => wrap(note, columns)),
   ].join('\n')}\n`

@@ -17,8 +17,10 @@ export function reportOutcome(command: RunCommand, plan: CommandPlan, outcome: R
   const { argument, options, terminal, setExit } = command
   const { only, runs, pageLine, keptTestnet } = outcome
   if (only) reportRun(only, options, terminal, setExit)
-  else if (runs.length === 0 && plan.runs.length > 0) setExit(exitCode.interrupted)
-  else reportComparison(compare(plan.suite, runs), options, terminal, setExit)
+  else if (runs.length === 0 && plan.runs.length > 0) {
+    if (plan.isCompared) terminal.err('interrupted before any run had a result')
+    setExit(exitCode.interrupted)
+  } else reportComparison(compare(plan.suite, runs), options, terminal, setExit)
   if (pageLine) terminal.err(pageLine)
   if (plan.isCompared) {
     reportCoverage(outcome.coverage, options, terminal)
