@@ -3749,7 +3749,7 @@ export interface ExperimentDocument {
         expect?: string
       }
       /**
-       * The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. On one machine it may be a service. From a fault that takes it down until it is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node. At most 253 characters.
+       * The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. On one machine it may be a service. While a fault keeps the node down, and until the node is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node. At most 253 characters.
        */
       node?: string
       /**
@@ -3757,7 +3757,7 @@ export interface ExperimentDocument {
        */
       every?: string
       /**
-       * The time limit of a try. With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without it, the run is inconclusive. Default: `10s` with `every`, otherwise `60s`. A duration, from `100ms` to `1h`.
+       * The time limit of a try. With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without `every`, such a try makes the run inconclusive. Default: `10s` with `every`, otherwise `60s`. A duration, from `100ms` to `1h`.
        */
       timeout?: string
     }[]

@@ -1447,7 +1447,7 @@ spec:
                             minLength: 1
                             maxLength: 4096
                       node:
-                        description: "The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. On one machine it may be a service. From a fault that takes it down until it is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node."
+                        description: "The node that gets the `request`, or to which `TRELLIS_RPC_URL` leads. On one machine it may be a service. While a fault keeps the node down, and until the node is back, a try may get no answer, time out or exit with 125. Default for a `command`: the first node."
                         type: string
                         minLength: 1
                         maxLength: 253
@@ -1462,7 +1462,7 @@ spec:
                           - rule: duration(self) <= duration('1h')
                             message: must be at most 1h
                       timeout:
-                        description: "The time limit of a try. With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without it, the run is inconclusive. Default: `10s` with `every`, otherwise `60s`. A duration, from `100ms` to `1h`."
+                        description: "The time limit of a try. With `every`, a try that takes longer fails the run, unless the machine was overloaded. Without `every`, such a try makes the run inconclusive. Default: `10s` with `every`, otherwise `60s`. A duration, from `100ms` to `1h`."
                         type: string
                         maxLength: 32
                         pattern: ^(\d+(\.\d+)?(ms|s|m|h))+$
