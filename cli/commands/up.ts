@@ -67,8 +67,8 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
   const command = (words: string): string => cluster?.command(words) ?? `\`trellis ${words}\``
   const world = chosenWorld({ cluster })
   if (from) assertAble('save', document.testnet, world)
-  const isAttached = !canAt(document.testnet, 'supervisor', world)
-  const words = isAttached
+  const onlyAttaches = !canAt(document.testnet, 'supervisor', world)
+  const words = onlyAttaches
     ? { up: 'is attached', down: 'is detached', ends: `${command(`down ${name}`)} detaches, and deletes no node` }
     : { up: 'runs', down: 'is down', ends: `${command(`down ${name}`)} deletes it with its data` }
   const next = `${command(`status ${name}`)} shows its status, ${words.ends}`
@@ -76,7 +76,7 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
   const driver = await driverOf(cluster, terminal)
   const progress = stderrProgress(terminal.live)
   const { stop, force, release } = listenForInterrupts(() => {
-    if (!cluster && !isAttached) progress.line('stopping; press Ctrl-C again to kill the nodes immediately')
+    if (!cluster && !onlyAttaches) progress.line('stopping; press Ctrl-C again to kill the nodes immediately')
   })
   const ended = new AbortController()
   let started: StartedTestnet | undefined
