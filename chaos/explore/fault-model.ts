@@ -37,8 +37,8 @@ export function whyBeyondFaultModel(
   // The network heals between two stages, but a chain may permanently remove a validator that has signed twice.
   const gone = new Set<string>()
   let before = testnet
-  // Two kinds of faults do not count. The upgrade of a wiped node is part of its way back, and a chain must survive any
-  // transaction at any time.
+  // Two kinds of faults do not count: an upgrade that Trellis has added so that a wiped node can catch up, and a fault
+  // that only sends transactions, which a chain must survive at any time.
   const stages = stagesOf(faults.filter(each => !each.fault.isImplied && !onlySends(each)))
   for (const [index, stage] of stages.entries()) {
     const absent = findJailedTarget(stages.slice(0, index + 1), testnet)
@@ -87,7 +87,8 @@ function whyStageIsBeyond(
   const lack = whyBlocksMayLack(faults, testnet, storage)
   if (lack) return lack
   if (isLossBehindCut(faults, testnet, storage)) return undefined
-  // A node that is down tells no wrong time, and the chain has to go on only once all clocks are right again.
+  // Nodes that stay down and nodes with a wrong clock are not added up. A node that is down reports no time, and the
+  // chain has to make progress only after all clocks are right again.
   for (const isLeftOut of [disturbsForGood, hasWrongClock]) {
     const counted = faultyUnder(faults.filter(fault => !isLeftOut(fault)))
     if (!canSpare(counted, testnet)) return whyNotSpared(counted, faults, testnet)
@@ -104,7 +105,7 @@ function whyStageIsBeyond(
   for (const compiled of faults) {
     const { traits } = compiled
     const others = faults.filter(other => other !== compiled)
-    // The earliest start of a fault that waits for this one is its very end, which is no overlap.
+    // A fault that waits for this one starts at its end at the earliest. The two spans then touch, but do not overlap.
     const mayOverlap = (other: CompiledFault): boolean =>
       other.fault.when?.after?.fault !== compiled.fault.name && overlap(possibleSpan(other), possibleSpan(compiled))
     if (traits.standsAlone && others.some(mayOverlap))
@@ -137,7 +138,6 @@ function whyBlocksMayLack(
     : undefined
 }
 
-/** Returns the message that the chain cannot go on without the faulty nodes. */
 function whyNotSpared(faulty: ReadonlySet<string>, faults: readonly CompiledFault[], testnet: TestnetFacts): string {
   if (mayForgetBlocks(testnet) && faults.some(({ traits }) => endsProcess(traits)))
     return `its nodes may lose their blocks when they stop (\`promises.survivesCrash: ${testnet.survivesCrash}\`), and too few would keep running`

@@ -27,7 +27,10 @@ interface Reply {
   readonly result: unknown
 }
 
-/** Asks about a block and some of its transactions, and returns the replies that are not errors. */
+/**
+ * Asks about a block and some of its transactions, and returns the replies that are not errors. `isKept` marks the
+ * answers that a node must keep for as long as it has the block.
+ */
 async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, rpc: Rpc): Promise<Reply[]> {
   const replies: Reply[] = []
   const ask = (isKept: boolean, method: string, ...params: unknown[]) => {
@@ -67,8 +70,8 @@ export function bitcoinAnswers(rpc: Rpc): ApiSurvey {
       for (const { kind, request, result } of replies) {
         const add = (name: string, value: unknown) => survey.add(kind, request, { name, value, height: block.height })
         const { txid, blockhash, confirmations, nextblockhash } = Object(result)
-        // An answer is compared only with others that name the same block, so the name of that block is compared
-        // separately.
+        // `partsOf` files a transaction under the block that the answer names. Two answers that name different blocks
+        // would never be compared, so the block's hash is compared separately.
         if (blockhash) add(`the block of transaction ${txid}`, blockhash)
         // The block is on the node's chain, but an index may still place a transaction in a block that was reverted.
         const isCounted = kind.startsWith('getblock') ? confirmations !== undefined : confirmations > 0

@@ -6,8 +6,8 @@ import { describedRoute } from '../checks/bridge.ts'
 type Bridge = BridgeSettings & Pick<BridgeRoute, 'from' | 'to'> & TransferLimit
 
 /**
- * Returns the routes of all bridges, one for each direction. `commandsOf` takes the name of a bridge. CosmJS is large,
- * so it is loaded only for `ibc`.
+ * Returns the routes of all bridges: two for an IBC channel, and one for any other entry. `commandsOf` takes the name
+ * of a bridge. CosmJS is large, so it is loaded only for `ibc`.
  */
 export async function openRoutes(bridges: readonly Bridge[], commandsOf: (bridge: string) => Exec) {
   const openIbc = bridges.some(({ ibc }) => ibc)

@@ -25,7 +25,8 @@ const COMMANDS_A_SECOND = 2
 const MAX_VALUE_CHARS = 256
 
 /**
- * Returns the wallet of the client's API with the parts that the file replaces. A load writes other keys than a run.
+ * Returns `base`, the wallet of the client's standard API, with the file's `submit`, `lookup` and `read` in place of
+ * its own. `isLoad` is true for the wallet of `spec.load`, which writes other keys than the workload of a run.
  */
 export function mappedWallet(parts: ChainApiParts, isLoad: boolean, base: Wallet = idleWallet): Wallet {
   const { submit, lookup, read } = parts.config.client
@@ -81,7 +82,7 @@ export function mappedWallet(parts: ChainApiParts, isLoad: boolean, base: Wallet
   }
 }
 
-/** Returns the answer, or undefined when it says that there is no such thing. */
+/** Sends the request and returns its answer, or undefined if the node says that the transaction or key is absent. */
 async function ask(
   requests: ApiRequests,
   field: string,

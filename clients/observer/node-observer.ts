@@ -22,7 +22,7 @@ export interface NodeObserverParts
   extends Pick<ChainApiParts, 'config' | 'log'>,
     Pick<ClientWatchParts, 'onGone'>,
     Partial<Omit<ChainApiParts, 'config' | 'log'>> {
-  /** This is the result of `loadApi`. It is called again for each start of the client. */
+  /** The factory that `loadApi` returns. The observer calls it for each start of the client. */
   readonly createApi: ChainApiFactory
   /** The default is a registry without the metrics of this process. */
   readonly metrics?: Metrics

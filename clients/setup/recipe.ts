@@ -12,7 +12,7 @@ export interface RecipeParts {
   readonly file?: string | undefined
   /**
    * Runs a command in the folder, with `stdin` as its standard input, and resolves with what it printed. `withinMs`
-   * shortens its time, unless the file sets `exec.startTimeout`.
+   * replaces the default time limit, but `exec.startTimeout` overrides both.
    * @throws SetupError with its last error when it fails or takes too long
    */
   readonly run: (

@@ -5,10 +5,7 @@ import type { Testnet } from '../../api/testnet/testnet.ts'
 import { limitsOf, processGroupsOf } from '../../testnet/services.ts'
 import { LocalError } from '../errors.ts'
 
-/**
- * Checks the limits of all groups.
- * @throws LocalError if this system cannot apply one.
- */
+/** @throws LocalError if a group has a CPU limit and this system is not Linux. */
 export function checkResourceLimits(testnet: Testnet, platform: NodeJS.Platform = process.platform): void {
   const limited = processGroupsOf(testnet.spec).find(({ name }) => limitsOf(testnet, name).cpu !== undefined)
   if (limited && platform !== 'linux')

@@ -89,7 +89,7 @@ function hashTransaction(message: Transaction, genesis: Uint8Array): Transaction
 }
 
 /**
- * Returns the 32 bytes that the sender signs. They are also the transaction's id, which so does not depend on the
+ * Returns the 32 bytes that the sender signs. They are also the transaction's id, so the id does not depend on the
  * signature.
  */
 export const transactionRoot = (message: Transaction, genesis: Uint8Array): Uint8Array =>

@@ -28,7 +28,7 @@ export function backoffMs(failures: number, jitter: number, urgent: boolean): nu
 /** The longest backoff from a peer that accepts connections and closes them immediately, as a full one does. */
 const EARLY_DISCONNECT_CAP_MS = 5_000
 
-/** True when the entry may be dialled now. */
+/** Returns whether both backoffs are over: the one after failed dials, and the one after early disconnects. */
 export function isDue(entry: BookEntry, now: number, urgent: boolean): boolean {
   const { lastAttempt, lastSuccess, failures, jitter, earlyDisconnects = 0 } = entry
   const earlyBackoffMs = Math.min(

@@ -157,8 +157,9 @@ export class ServedPods {
   }
 
   /**
-   * Returns the runner that has this token, from the cache if possible. A runner that was confirmed once may still lift
-   * its faults after its experiment was deleted, and may renew them while the API server is unreachable.
+   * Returns the runner that has this token, from the cache if possible. A cached runner may renew its faults while the
+   * API server is unreachable. It may also lift them after its experiment was deleted, until a refused check removes it
+   * from the cache.
    */
   async #callerOf(token: string, changes: boolean): Promise<AgentCaller> {
     const known = this.#callers.get(token)

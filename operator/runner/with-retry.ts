@@ -6,8 +6,8 @@ import { ApiError, ConnectionError } from '../runtime/api-error.ts'
 const backoff = { baseMs: 200, maxMs: 3_000 }
 
 /**
- * Retries `work` with backoff, and resolves with its result. @throws Its last error, if a retry cannot help or the time
- * is over.
+ * Retries `work` with backoff, and resolves with its result.
+ * @throws Its last error, if a retry cannot help, the time is over or the signal has aborted.
  */
 export async function withRetry<T>(withinMs: number, signal: AbortSignal, work: () => Promise<T>): Promise<T> {
   const deadline = performance.now() + withinMs
@@ -23,6 +23,5 @@ export async function withRetry<T>(withinMs: number, signal: AbortSignal, work: 
   }
 }
 
-/** Whether a retry may succeed: the API server cannot be reached, or is temporarily unable to answer. */
 const mayPass = (error: unknown): boolean =>
   error instanceof ConnectionError || (error instanceof ApiError && (error.status >= 500 || error.status === 429))

@@ -48,7 +48,6 @@ export class Refusals {
   ): boolean {
     const before = JSON.stringify(this.list())
     const wanted = new Set(asked.map(keyOf))
-    // Forgets objects that are no longer wanted.
     for (const key of this.#entries.keys()) if (!wanted.has(key)) this.#entries.delete(key)
     for (const each of taken) this.#entries.delete(keyOf(each))
     const keep = (each: WantedObject, refusal: ObjectRefusal | undefined) => {

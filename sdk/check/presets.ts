@@ -47,7 +47,8 @@ export function presetRows(env: NodeJS.ProcessEnv, obstacle: Obstacle | undefine
 }
 
 /**
- * Returns the reason if the program is too old, by the same rule as for `client.version`, or if it prints no version.
+ * Returns the reason if `--version` fails, or if the program is too old by the same rule as for `client.version`. A
+ * program that prints no version counts as new.
  */
 function whyUnfit(path: string, oldest: NonNullable<GoPreset['oldest']>, env: NodeJS.ProcessEnv): string | undefined {
   const { status, stdout } = spawnSync(path, ['--version'], { env, encoding: 'utf8', timeout: VERSION_WITHIN_MS })

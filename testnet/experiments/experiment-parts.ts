@@ -40,8 +40,8 @@ export interface ExperimentPart {
 }
 
 /**
- * Returns a part for each testnet. The limits, the checks, the workload and what is expected of sides and validators
- * are about the first.
+ * Returns a part for each testnet. Only the first part keeps `limits`, `checks`, `workload`, `expect` and
+ * `heal.validators`.
  */
 export function experimentParts(experiment: ChaosExperiment, testnet: Testnet): ExperimentPart[] {
   const all = testnetsIn(testnet)
@@ -155,7 +155,7 @@ function withLinkAtDialer(fault: FaultSpec, all: readonly Testnet[]): FaultSpec 
 /** Returns the bridges of the file, each with its time limit for a transfer in this experiment. */
 export function bridgesIn(experiment: ChaosExperiment, testnet: Testnet) {
   const blocksMs = testnetsIn(testnet).map(({ spec }) => TRANSFER.blocks * blockIntervalOf(spec))
-  // The `duration` of a fault with a time limit is not its length.
+  // For a fault with a `timeLimit`, `duration` is only an upper bound, so such faults are left out.
   const timed = experiment.spec.faults.filter(fault => !typesIn(fault)[0]?.timeLimit)
   // A relayer that doubles its wait after each failure may retry as long after a fault as the fault lasted. It then has
   // a backlog too.

@@ -114,12 +114,15 @@ export const longestMeasuredMs = ({
 }: Pick<TestnetFacts, 'blockIntervalMs' | 'blockIntervalError'>): number =>
   blockIntervalMs * Math.exp(3 * blockIntervalError)
 
-/** At least one node reports at least one block sooner than this after it was made, even on a busy machine. */
+/**
+ * Even on a busy machine, some block reaches some node within this time. If all blocks arrive older than this, the
+ * times in their headers lag.
+ */
 const OLD_TIME_MS = 4_000
 
 /**
- * Returns the age of the youngest block that a node reported, by the time in its header, if that is too old for a
- * new block.
+ * Returns how far the times in block headers lag, as the smallest age that a block had on arrival. Returns undefined if
+ * that age is plausible for a new block, or if there are too few reports.
  */
 export function blockTimeLagMs({ events, testnet }: RunRecord): number | undefined {
   const ages = events.flatMap(({ event }) => (event.kind === 'block' ? event.delayMs : []))

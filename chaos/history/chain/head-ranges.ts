@@ -32,9 +32,7 @@ export interface HeadRange {
    */
   readonly low: number
   readonly high: number
-  /**
-   * The same process was seen working before and after the span. Otherwise the node may also have had any other head.
-   */
+  /** True if the same process was seen working before and after the span. Otherwise the node may have had any head. */
   readonly isCertain: boolean
   /** The node may have had a block above `floor` that was reverted before a sample or an event showed it. */
   readonly mayHaveUnseen: boolean
@@ -54,7 +52,7 @@ const anywhere: HeadRange = {
   wasSlowed: false,
 }
 
-/** Returns `promises.indexWithin` in milliseconds. */
+/** Returns `promises.indexWithin` in milliseconds. The default is `promises.respondsWithin`. */
 export const indexWithinMs = (testnet: TestnetFacts): number =>
   testnet.indexWithin === undefined ? respondsWithinMs(testnet) : milliseconds(testnet.indexWithin)
 
@@ -95,8 +93,6 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
   const eventsUpTo = (time: number): number => lastIndexUpTo(events, ({ at }) => at, time) + 1
   const ends = [...stops.filter(({ how }) => how !== 'pause'), ...partlyEnded]
 
-  // While a sidecar reads new blocks, it shows them with the time of its previous poll. Their events have the true
-  // time.
   const reports = Map.groupBy(events, ({ hash }) => hash)
   let latest = -Infinity
   // For each answer, the time by which the node certainly had that head. While a sidecar reads new blocks, it shows

@@ -73,10 +73,7 @@ export const hashAt = (chain: NodeChain, height: number): string | undefined => 
 const TIP_FORK_DEPTH = 1
 /** Blocks take time to spread, so heads that are seen at the same moment may be this many blocks apart. */
 export const MAX_LAG_BLOCKS = 2
-/**
- * On a chain with fast blocks, heads may be this many milliseconds apart, because its links and queries are no faster
- * than others.
- */
+/** Heads may also be this many milliseconds apart, because short block intervals do not speed up links and queries. */
 const MAX_LAG_MS = 500
 
 /**

@@ -124,7 +124,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
     ...labelled('Report', report ? [report] : []),
     ...labelled('Folder', folder ? [folder] : []),
   ]
-  // On a full screen, the link of the blind spots gives way to the effect and to the command that shows the details.
+  // If the lines run out, the link of the blind spots is dropped, to leave room for the rows Effect and Details.
   const [, blindSpotLink] = blindSpots
   if (blindSpotLink && head.length + tail.length > MAX_LINES[result] - 2) tail.splice(tail.indexOf(blindSpotLink), 1)
   head.splice(MAX_LINES[result] - tail.length)
@@ -161,7 +161,7 @@ function fitted(texts: readonly string[], columns: number, most: number): string
   return kept.map((line, index) => cut(index === most - 1 && lines.length > most ? `${line} …` : line, columns))
 }
 
-/** Returns `no lost blocks (4 restarts)`. */
+/** Returns a text such as `no lost blocks (4 restarts)`. */
 const passedFindingText = ({ title, checked }: Finding): string =>
   title.replace(/^[A-Z](?=[a-z])/, letter => letter.toLowerCase()) +
   (checked ? ` (${plural(checked.count, checked.unit)}${unjudgedClause(checked)})` : '')
@@ -238,7 +238,7 @@ function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number)
   ]
 }
 
-/** Names all rules with a gap first, because their reasons may not fit. */
+/** Returns the texts of the row "Not tested". All rules are named before their reasons, which may be cut off. */
 function untestedText(verdict: Verdict): string[] {
   const { nodes = [], rule: gaps = [] } = Object.groupBy(untestedParts(verdict), ({ of }) => of)
   const names = [...new Set(gaps.map(({ id }) => id))]

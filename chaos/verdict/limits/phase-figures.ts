@@ -42,7 +42,10 @@ export function finalityLagIn(history: RunHistory, spans: readonly TimeSpan[], n
 export const emptySlotsIn = (history: RunHistory, spans: readonly TimeSpan[]): EmptySlot[] | null =>
   emptySlots(history)?.filter(({ at }) => isWithin(spans, at)) ?? null
 
-/** Returns the rate of transactions in blocks of the final chain; null when no block of the run had any. */
+/**
+ * Returns the transactions per second in blocks of the final chain. Returns null if no block of the run had any, or if
+ * nothing was sent during the phase.
+ */
 export function transactionRateIn(history: RunHistory, phase: readonly TimeSpan[]): number | null {
   const { blocks, record } = history
   // Outside of this time the blocks are empty because nothing is sent.

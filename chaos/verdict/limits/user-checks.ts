@@ -28,7 +28,7 @@ export const checkUserChecks = (history: RunHistory): NamedResult[] =>
   (history.record.experiment.checks ?? []).map(check => {
     const { name, everyMs, timeoutMs } = check
     const run = history.record.checks?.find(other => other.name === name)
-    // A check that has a miss, or has no problem, has run.
+    // The run is absent if the check never ran, so this is called only where a try is known to exist.
     const recordedRun = (): CheckRun => required(run, 'the run of check', name)
     const outages = outagesOf(history, check.node)
     const { skipped = [], counted = [] } = Object.groupBy(run?.misses ?? [], miss =>
@@ -116,7 +116,7 @@ function judgeMiss(history: RunHistory, check: UserCheck, run: CheckRun, miss: C
     const excuse = findLostStep(history)
     return excuse ? excusedBy(excuse, failure) : failure
   }
-  // The first targets have a fault before all have it.
+  // A fault reaches its first targets before it is in force at all of them, so its planned start counts.
   const firstAt = Math.min(faults?.from ?? Infinity, ...record.windows.map(({ plannedStart }) => plannedStart))
   if (!faults || to < firstAt || run.passes.length === 0)
     return doubts('failed-command', { text: `the check ${name} ${what} before any fault`, at: to })
@@ -126,8 +126,8 @@ function judgeMiss(history: RunHistory, check: UserCheck, run: CheckRun, miss: C
   const said = { text: `the check ${name} ${what}${when}`, at: to, arose: { from, to } }
   if (cannotTell) return doubts('failed-command', said)
   if (exitCode !== undefined) return fails('promise', said)
-  // The record does not show how much longer the try needed. It waits for a CPU as the runner does, so the loss of half
-  // of its time explains the miss.
+  // The try timed out, and the record does not show how much longer it needed. It is assumed to have waited for a CPU
+  // as much as the runner did. If that took half of its time, a busy machine explains the miss.
   const share = runnerShare(record, { from, to })
   const missedMs = Math.min((to - from) / 2, to - from - run.slowestMs)
   const isStarved = run.slowestMs * share > missedMs * (1 - share)
@@ -138,8 +138,8 @@ function judgeMiss(history: RunHistory, check: UserCheck, run: CheckRun, miss: C
 }
 
 /**
- * Returns a doubt for each fault during which the check was never tried. For a repeated fault, one repetition is
- * enough.
+ * Returns a doubt for each fault that no successful try has tested. At least half of the try or of the fault must
+ * overlap with the other. For a repeated fault, one repetition is enough.
  */
 function unmetFaults(
   { windows }: RunHistory,

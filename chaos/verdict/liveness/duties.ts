@@ -67,7 +67,8 @@ function voting(history: RunHistory, { since, due }: Work, votes: readonly Parti
   const later = votes.filter(({ beganAt }) => beganAt >= since)
   const last = later.at(-1)
   if (!last) return [doubts('too-short', 'the votes of an epoch since the heal are not counted yet')]
-  // An epoch that begins with a boundary does so before the samples show the crossing.
+  // The result stays open until an epoch after the last boundary, such as a fork, is counted. The samples show the
+  // crossing late, so an epoch that began shortly before it counts as after it.
   const isOpen = last.beganAt < lastCrossedAt(history) - inFlightMs(history.record.testnet.blockIntervalMs)
   const silent = due.flatMap(({ name, validator = '' }): Answer[] => {
     const count =

@@ -136,7 +136,7 @@ const headsByNode = oncePerHistory(history => Map.groupBy(history.events('head')
 const timesOfNode = (table: ReadonlyMap<string, readonly TimeSpan[]>, node: string): readonly TimeSpan[] =>
   required(table.get(node), 'the health of node', node)
 
-/** Returns the silences of a healthy node, each without the time between two polls. */
+/** Returns the silences in which a node owed answers. The usual time between two polls is subtracted from each. */
 function hangsOf(history: RunHistory, { name, silences }: NodeTimeline): Hang[] {
   if (silences.length === 0) return []
   const usualMs = Math.max(POLL_MS, 2 * usualRoundMs(history.rounds))
@@ -249,9 +249,10 @@ const lagsOf = oncePerHistory(history => {
 })
 
 /**
- * Returns the times in which a node answered and had its peers, but lacked a block that another node had shown, and
- * took no block until it had fallen behind. A node may take longer to leave a branch of its own, or while a request to
- * a node that is gone times out.
+ * Returns the *stalls* of a node: the times in which it answered and had its peers, but did not take a block that
+ * another node had shown. A stall counts only if the node fell behind in it. Time on a side branch does not count,
+ * because leaving one may take longer. Until all nodes are back, only a node whose peers push blocks to it can stall,
+ * because a request to a node that is gone must first time out.
  */
 function stallsOf(history: RunHistory, { name, answers }: NodeTimeline): Spell[] {
   const { record, rounds, finalChain, stopped } = history

@@ -171,7 +171,7 @@ function owedTries(history: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
     // The node's head moves on while it is asked.
     if (depth + MAX_LAG_BLOCKS >= retainedBlocksOf(testnet)) return false
     if (isKept) return !isRepeated || !prunes
-    // A chain may prune in batches, so that no depth is safe.
+    // A chain may prune in batches, so an earlier answer at this depth does not show that the data is still kept.
     if (prunes && saysNotKept(error)) return false
     return !isListed && !isRepeated && depth <= shown
   })

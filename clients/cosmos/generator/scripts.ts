@@ -72,9 +72,7 @@ export function* validatorLife({ chance, view: { denom }, account }: ScriptParts
   yield step('cosmos.staking.v1beta1.MsgRotateConsPubKey', { validator_address, new_pubkey: newKey() })
 }
 
-/**
- * Lets an account make a payment to several outputs, and a proposal whose deposit starts the vote, and then vote on it.
- */
+/** Pays several outputs, submits a proposal with a deposit that starts the voting period, and votes on it. */
 export function* accountLife({ chance, view: { denom, holdings }, account }: ScriptParts): MessageScript {
   const part = (holder: number, amount: string) => ({ address: `{account.${holder}}`, coins: [{ denom, amount }] })
   const outputs = [part(anyAccount(chance), '1'), part(anyAccount(chance), '2')]

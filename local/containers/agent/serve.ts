@@ -35,8 +35,9 @@ import { ContainerRules } from './rules.ts'
  */
 const MAX_MISSED_HEARTBEATS = 60
 /**
- * The clean-up ends only after `quiet` sweeps in a row have found nothing, because the engine may still be creating
- * what the testnet supervisor or Compose asked for.
+ * The clean-up ends after `quiet` sweeps in a row (2 without `hasTools`) have found no other container, and after `max`
+ * sweeps at the latest. One sweep is not enough, because the engine may still be creating what the testnet supervisor
+ * or Compose asked for.
  */
 const SWEEPS = { quiet: 4, max: 60, pauseMs: 1_000 }
 const MAX_WAITING = 1_024

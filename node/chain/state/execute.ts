@@ -77,8 +77,9 @@ export interface MergedBlock {
 }
 
 /**
- * Applies the transactions of merged blocks in order, and returns those that applied. A transaction is skipped if it,
- * or another with the same sender and nonce, was executed before. Fees go to the producer of the merged block.
+ * Applies the transactions of merged blocks in order, and returns those that applied. A transaction with a wrong nonce,
+ * such as one that was executed before, or without enough balance is skipped. Fees go to the producer of the merged
+ * block.
  */
 export function absorb(overlay: Overlay, merged: readonly MergedBlock[]): SignedTransaction[] {
   return merged.flatMap(({ producer, transactions }) =>

@@ -18,7 +18,7 @@ export class Channel {
   readonly #options: ChannelOptions
   readonly #joiner: Joiner
   readonly #outbox: Outbox<Uint8Array>
-  /** Emits `room` when a message has left the outbox. */
+  /** Emits `room` after each flush, which may have made room in the outbox. */
   readonly #events = new EventEmitter().setMaxListeners(0)
   readonly #closed = new AbortController()
   readonly #arrived: Message[] = []

@@ -60,8 +60,9 @@ export class SnapshotAssembly {
   }
 
   /**
-   * Verifies a part and adds it. Add each part only once. Returns undefined, and changes nothing, if the answer is
-   * false. @throws DecodeError
+   * Verifies a part and adds it. Add each part only once. Returns undefined, and changes nothing, if the answer fails
+   * verification.
+   * @throws DecodeError
    */
   async add(part: SnapshotPart, answer: Uint8Array): Promise<VerifiedPart | undefined> {
     switch (part.kind) {

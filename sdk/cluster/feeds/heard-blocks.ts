@@ -13,7 +13,6 @@ type BlockEvent = Extract<NodeEvent, { readonly kind: 'block' }>
 export class HeardBlocks {
   readonly #blocks = new Map<string, BlockEvent>()
 
-  /** Stores the block if the event announces a new one. */
   hear(event: NodeEvent): void {
     if (event.kind !== 'block' || this.#blocks.has(event.hash)) return
     this.#blocks.set(event.hash, event)
