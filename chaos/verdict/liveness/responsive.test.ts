@@ -211,6 +211,7 @@ describe('a node that answers but takes no block', () => {
   const has = (fields: object) => samplesOf(45_500, 55_000, ['b'], status => Object.assign(status, fields))
   testFindingAfter('responsive', grows(), [
     ['for long', 'promise', 'b hung: it was behind and took no block for 8.5 s', stalls],
+    ['beyond five slow blocks', 'promise', 'stay behind for 7.5 s', stalls, testnet({ blockIntervalMs: 1_500 })],
     ['for a short time', 'passed', '', keepHead(45_500, 51_000, ['b'])],
     ['twice for that time', 'promise', 'in 2 spells', keepHead(45_500, 51_000, ['b']), keepHead(54_500, 60_000, ['b'])],
     ['with a round that it missed', 'promise', '', keepHead(45_500, 58_000, ['b']), silent(51_000, 52_000, ['b'])],

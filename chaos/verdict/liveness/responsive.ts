@@ -8,7 +8,7 @@ import { required } from '../../../foundation/required.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { keptBlocks } from '../../history/chain/blocks.ts'
 import { holdsQuorum, validatorsAt } from '../../history/chain/validator-sets.ts'
-import { POLL_MS, SPELL_MS } from '../../history/constants.ts'
+import { DEEP_BLOCKS, POLL_MS, SPELL_MS } from '../../history/constants.ts'
 import { faultSpanOf } from '../../history/fault-span.ts'
 import { followsWithinMs, healOf, respondsWithinMs, usualPeers } from '../../history/heal.ts'
 import type { RunHistory } from '../../history/history.ts'
@@ -103,7 +103,7 @@ function judgeSpells(
 ): Answer[] {
   const { lastRoundAt } = history
   const spells = found.map(spell => ({ ...spell, ms: Math.max(0, spell.ms - forgivenMs(history, spell, node)) }))
-  const limit = `\`promises.respondsWithin\` allows ${span(limitMs)}`
+  const limit = limitText(history, limitMs)
   const describe = (group: readonly Spell[], but = ''): Statement => {
     const { from } = required(group[0], 'the first spell of node', node)
     const { to } = required(group.at(-1), 'the last spell of node', node)
@@ -129,6 +129,12 @@ function judgeSpells(
   if (isSilent) return [doubts('too-short', describe([last]))]
   return last && isOpen ? [passes(`no node hung for ${span(limitMs)}`, true)] : []
 }
+
+/** Says where a limit comes from. On a slow chain, a node may stay behind for longer than it may be silent. */
+const limitText = ({ record }: RunHistory, limitMs: number): string =>
+  limitMs > respondsWithinMs(record.testnet)
+    ? `a node may stay behind for ${span(limitMs)}, which is the time of ${DEEP_BLOCKS} blocks`
+    : `\`promises.respondsWithin\` allows ${span(limitMs)}`
 
 const headsByNode = oncePerHistory(history => Map.groupBy(history.events('head'), ({ node }) => node))
 

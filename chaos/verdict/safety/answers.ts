@@ -166,14 +166,18 @@ function owedTries(history: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
     if (error === undefined) deepest.set(settingsOf(node), Math.max(depth, deepest.get(settingsOf(node)) ?? 0))
   return tries.filter(({ node, error, isKept, isById, isListed, isRepeated, depth }) => {
     if (error === undefined) return true
-    const shown = deepest.get(settingsOf(node)) ?? (saysNotKept(error) ? -1 : Math.max(-1, ...deepest.values()))
-    if (shown < 0 || (isById && depth >= indexDepth)) return false
-    // The node's head moves on while it is asked.
-    if (depth + MAX_LAG_BLOCKS >= retainedBlocksOf(testnet)) return false
+    // This is the greatest depth at which a comparable node has answered, or -1 if none has.
+    const servedDepth = deepest.get(settingsOf(node)) ?? (saysNotKept(error) ? -1 : Math.max(-1, ...deepest.values()))
+    if (servedDepth < 0) return false
+    const isBeyondIndex = isById && depth >= indexDepth
+    // The node's head moves on while it is asked, so the block may be deeper than it was.
+    const mayBeDropped = depth + MAX_LAG_BLOCKS >= retainedBlocksOf(testnet)
+    if (isBeyondIndex || mayBeDropped) return false
+    // `isRepeated` marks an older block that is asked about again, which a chain that prunes may have dropped since.
     if (isKept) return !isRepeated || !prunes
     // A chain may prune in batches, so an earlier answer at this depth does not show that the data is still kept.
     if (prunes && saysNotKept(error)) return false
-    return !isListed && !isRepeated && depth <= shown
+    return !isListed && !isRepeated && depth <= servedDepth
   })
 }
 
