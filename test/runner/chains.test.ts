@@ -11,7 +11,7 @@ import { experimentSchema, type FaultSpec } from '../../chaos/experiment/schema.
 import type { JournalEntry } from '../../chaos/journal/entries.ts'
 import { RecordFold } from '../../chaos/journal/fold.ts'
 import { journalInto, parseJournal } from '../../chaos/journal/lines.ts'
-import { RouteWatch } from '../../chaos/runner/chains/route-watch.ts'
+import { type RouteEnd, RouteWatch } from '../../chaos/runner/chains/route-watch.ts'
 import { recordExperiment } from '../../chaos/runner/chains/run.ts'
 import type { Session } from '../../chaos/runner/session.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
@@ -121,7 +121,9 @@ test.each([
   const { withinMs, afterCut } = bridges[0]!
   const fold = new RecordFold({ kind: 'run', record: runWith() } as JournalEntry)
   const session = { record: fold.record, recorder: { append: (entry: JournalEntry) => fold.apply(entry) } } as Session
-  const watch = new RouteWatch(session, { bridge: 'way', withinMs, afterCut, route: instantRoute() }, new Map())
+  const end = { session } as RouteEnd
+  const ends = new Map(['toy', 'hub'].map(name => [name, end]))
+  const watch = new RouteWatch(session, { bridge: 'way', withinMs, afterCut, route: instantRoute() }, ends)
   watch.allowForCut(100_000)
   expect(watch.record.withinMs).toBe(expectedMs)
 })

@@ -52,7 +52,7 @@ spec:
     - ports:
         - port: 8083
           protocol: TCP
-  # To the API server and the bucket, also where the namespace denies all egress.
+  # The store must reach the API server and the bucket, even if the namespace denies all egress.
   egress:
     - {}
 ---
@@ -250,7 +250,7 @@ spec:
       storage: 10Gi
 ---
 # Source: trellis/templates/commands.yaml
-# The operator binds it only to the runners of experiments that have passed the policy.
+# The operator binds this role only to the runners of experiments that have passed the policy.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -305,7 +305,7 @@ metadata:
     helm.sh/chart: trellis-0.1.0
     team: protocol
 rules:
-  # To check the tokens of runners.
+  # The store checks the tokens of runners.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
     verbs: [create]
@@ -330,7 +330,7 @@ metadata:
 rules:
   - apiGroups: [trellis.dev]
     resources: [testnets]
-    # delete: when its ttl has expired.
+    # The operator deletes a Testnet when its ttl has expired.
     verbs: [list, watch, delete]
   - apiGroups: [trellis.dev]
     resources: [testnets/status]
@@ -338,14 +338,15 @@ rules:
   - apiGroups: [apps]
     resources: [statefulsets]
     verbs: [get, list, watch, create, patch, delete]
-  # The gate of a release waits until these have updated the pods that a Testnet selects.
+  # An experiment that gates a release waits until these workloads have updated the pods that a Testnet selects.
   - apiGroups: [apps]
     resources: [deployments, daemonsets]
     verbs: [get]
   - apiGroups: ['']
     resources: [services, configmaps]
     verbs: [get, list, watch, create, patch, delete]
-  # No get, list or watch. The policy in confinement.yaml limits these verbs to its own.
+  # The operator cannot get, list or watch Secrets. The policy in confinement.yaml limits the other verbs to its own
+  # Secrets.
   - apiGroups: ['']
     resources: [secrets]
     verbs: [create, patch, delete]
@@ -361,9 +362,11 @@ rules:
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: ['']
     resources: [pods]
-    # delete: one that its StatefulSet would not replace. patch: gives a pod its own image again when a runner has not.
+    # The operator deletes a pod that its StatefulSet would not replace. It patches a pod to restore its image if a runner
+    # has failed to do so.
     verbs: [list, watch, delete, patch]
-  # For the label by which a namespace lets Testnets select its pods. In a Role this covers only that Role's namespace.
+  # The operator reads the label by which a namespace lets Testnets select its pods. In a Role, this covers only that
+  # Role's namespace.
   - apiGroups: ['']
     resources: [namespaces]
     verbs: [get]
@@ -375,14 +378,14 @@ rules:
     verbs: [list, watch, create, patch]
   - apiGroups: [trellis.dev]
     resources: [chaosexperiments]
-    # create, delete: the runs of a schedule or of repeats.
+    # The operator creates and deletes the runs of a schedule or of repeats.
     verbs: [get, list, watch, create, delete]
   - apiGroups: [trellis.dev]
     resources: [chaosexperiments/status]
     verbs: [patch]
   - apiGroups: [batch]
     resources: [jobs]
-    # delete: of an experiment that is aborted or over.
+    # The operator deletes the Job of an experiment that is aborted or over.
     verbs: [get, list, watch, create, delete]
   - apiGroups: ['']
     resources: [serviceaccounts]
@@ -394,7 +397,7 @@ rules:
     resources: [clusterroles]
     resourceNames: [trellis-runner]
     verbs: [bind]
-  # To detect lost machines.
+  # The operator watches Kubernetes nodes to detect lost machines.
   - apiGroups: ['']
     resources: [nodes]
     verbs: [list, watch]
@@ -413,7 +416,7 @@ metadata:
     helm.sh/chart: trellis-0.1.0
     team: protocol
   annotations:
-    # Experiments that run while the release is uninstalled still need it.
+    # Experiments that are running when the release is uninstalled still need this role.
     helm.sh/resource-policy: keep
 rules:
   - apiGroups: [trellis.dev]
@@ -422,29 +425,30 @@ rules:
   - apiGroups: [trellis.dev]
     resources: [chaosexperiments/status]
     verbs: [patch]
-  # For the logs of the nodes in the evidence, without the lines of earlier experiments.
+  # The runner reads the logs of the nodes for the evidence, without the lines of earlier experiments.
   - apiGroups: ['']
     resources: [pods/log]
     verbs: [get]
   - apiGroups: [trellis.dev]
     resources: [chaosexperiments]
     verbs: [list]
-  # For its journal, and the genesis of the testnet.
+  # The runner needs these for its journal, and for the genesis of the testnet.
   - apiGroups: ['']
     resources: [configmaps]
     verbs: [get, create, patch]
   - apiGroups: ['']
     resources: [pods]
-    # delete: faults that kill pods. patch: faults that replace their images.
+    # Some faults delete pods, and others patch them to replace their images.
     verbs: [list, watch, delete, patch]
-  # For pods that a Testnet selects: whether their namespace has opted in, and the addresses at which their peers dial them.
+  # For pods that a Testnet selects, the runner reads whether their namespace has opted in, and at which addresses their
+  # peers dial them.
   - apiGroups: ['']
     resources: [namespaces]
     verbs: [get]
   - apiGroups: ['']
     resources: [services]
     verbs: [list]
-  # For the reason why a kubelet ends a container, and to report when its faults begin and end.
+  # The runner reads why a kubelet has ended a container, and reports when its own faults begin and end.
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [list, watch, create, patch]
@@ -578,7 +582,7 @@ rules:
     verbs: [get]
 ---
 # Source: trellis/templates/roles.yaml
-# For the lease, in the operator's own namespace.
+# This role covers the lease of the leader election, in the operator's own namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -603,7 +607,7 @@ rules:
     verbs: [get, update]
 ---
 # Source: trellis/templates/roles.yaml
-# To detect lost machines sooner, by the leases that their kubelets renew.
+# This role lets the operator detect lost machines sooner, by the leases that their kubelets renew.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -903,7 +907,8 @@ metadata:
     helm.sh/chart: trellis-0.1.0
     team: protocol
 spec:
-  # It has the index of the results in memory, so there are never two. Runners and commands wait for the next one.
+  # The store keeps the index of the results in memory, so two must never run at once. While it is replaced, runners and
+  # commands wait.
   replicas: 1
   strategy:
     type: Recreate
@@ -964,7 +969,7 @@ spec:
           ports:
             - name: api
               containerPort: 8083
-          # It listens once it has read the index.
+          # The store listens only after it has read its index.
           startupProbe:
             tcpSocket:
               port: api
@@ -1031,7 +1036,8 @@ spec:
       expression: 'has(variables.spec.variations) ? variables.spec.variations : dyn({})'
     - name: images
       expression: "\"^()$\""
-    # A script is JSON in an annotation, which no expression can read. It may use those fields only with this mark.
+    # A script is JSON in an annotation, which a CEL expression cannot parse. So a script may use privileged fields only
+    # if the experiment also has this annotation.
     - name: isScriptPrivileged
       expression: dyn(object).metadata.?annotations[?'trellis.dev/privileged-script'].hasValue()
     - name: privileged
@@ -1075,7 +1081,8 @@ spec:
         variables.privileged[0] + ' runs your own program or request beside the keys of the testnet: remove it, ' +
         (variables.privileged[0].endsWith('.image') ? "use an image of limits.experimentImages in the operator's chart, " : '') +
         'or ask for the permission to '
-  # The operator passes by its own permissions, for the runs of a schedule. One expression may ask for only two.
+  # The operator, which creates the runs of a schedule, passes these checks with its own permissions. They are separate
+  # expressions because one expression may ask the authorizer only twice.
   validations:
     - expression: >-
         size(variables.privileged) == 0 || variables.onlyStops ||
@@ -1083,14 +1090,15 @@ spec:
         authorizer.group('batch').resource('jobs').namespace(request.namespace).check('create').allowed()
       reason: Forbidden
       messageExpression: variables.advice + 'create pods or jobs in this namespace'
-    # The answer to a patch contains the Secret.
+    # The permission to patch counts as reading, because the answer to a patch contains the Secret.
     - expression: >-
         size(variables.privileged) == 0 || variables.onlyStops ||
         authorizer.group('').resource('secrets').namespace(request.namespace).check('get').allowed() ||
         authorizer.group('').resource('secrets').namespace(request.namespace).check('patch').allowed()
       reason: Forbidden
       messageExpression: variables.advice + 'get secrets in this namespace'
-    # The plan has the Testnet's spec for the runner, and the end of the faults.
+    # Only the operator may write `status.plan`, because it has the Testnet's spec for the runner, and the time at which
+    # the faults end.
     - expression: >-
         oldObject == null || !dyn(object).?status.?plan.hasValue() || dyn(object).?status.?plan == dyn(oldObject).?status.?plan ||
         authorizer.group('apps').resource('statefulsets').namespace(request.namespace).check('create').allowed()
@@ -1098,7 +1106,8 @@ spec:
       message: status.plan is written by the operator only
 ---
 # Source: trellis/templates/confinement.yaml
-# Roles cannot select objects by label, so this policy keeps the operator and the runners away from those of others (SECURITY.md).
+# Roles cannot select objects by label, so this policy keeps the operator and the runners away from the objects of other
+# applications (SECURITY.md).
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -1144,7 +1153,8 @@ spec:
       expression: >-
         variables.labels[?'app.kubernetes.io/managed-by'].orValue('') == 'trellis-operator' ||
         variables.old.?ownerReferences.orValue([]).exists(owner, owner.apiVersion.startsWith('trellis.dev/'))
-    # `kill: { how: pod }` on a pod that a Testnet selects. A policy cannot read that Testnet, so the runner compares the labels.
+    # This is true when a runner deletes a pod that a Testnet selects, for `kill: { how: pod }`. A policy cannot read
+    # that Testnet, so the runner itself compares the labels.
     - name: killsSelected
       expression: >-
         !variables.isOperator && request.operation == 'DELETE' && variables.kind == 'pods' &&
@@ -1152,20 +1162,21 @@ spec:
         variables.labels[?'app.kubernetes.io/part-of'].orValue('') != 'trellis' &&
         variables.old.?ownerReferences.orValue([]).exists(owner, owner.?controller.orValue(false) && !(owner.kind in ['Job', 'Node'])) &&
         !dyn(oldObject).spec.?hostNetwork.orValue(false) && !dyn(oldObject).spec.?hostPID.orValue(false)
-    # The experiment of a runner that has an account of its own.
+    # This is the name of the experiment if the caller is a runner with an account of its own, and otherwise empty.
     - name: experiment
       expression: >-
         request.userInfo.username.endsWith('--runner') ?
         request.userInfo.username.substring(request.userInfo.username.lastIndexOf(':') + 1, size(request.userInfo.username) - 8) : ''
-    # The pod that is created, or the template of pods. A change of a pod can add nothing of what follows.
+    # This is the spec of the new pod, or the pod template of a Job or StatefulSet. An update of an existing pod cannot
+    # add anything that the rules below forbid.
     - name: pods
       expression: >-
         object == null ? dyn([]) : variables.kind in ['jobs', 'statefulsets'] ? dyn([dyn(object).spec.template.spec]) :
         variables.kind == 'pods' && oldObject == null ? dyn([dyn(object).spec]) : dyn([])
-    # What the chart's own values name is allowed.
+    # Anything that the chart's own values name, such as a pull secret, is allowed.
     - name: ofChart
       expression: "\"[{},[{\\\"name\\\":\\\"registry\\\"}],{}]\""
-    # The names of the Secrets of testnets (operator/build), and those that Testnets may use.
+    # This pattern matches the Secrets that the operator creates for testnets, and those that `limits.secrets` allows.
     - name: secrets
       expression: "\"(--testnet|--setup[.]\\\\w+|-[^.]+[.]([0-9a-f]{10}|env))$|^(trellis-user-[^/]*)$\""
     - name: accounts
@@ -1194,7 +1205,8 @@ spec:
           'trellis.dev/experiment' in variables.labels && variables.experiment in ['', string(variables.labels['trellis.dev/experiment'])])
       reason: Forbidden
       message: a runner may change only the pods of nodes and steps, and the objects of its own experiment
-    # The remaining rules keep them from getting more through the pods that they create. Kubernetes gives a pod the pull secrets of its account.
+    # The remaining rules keep the operator and the runners from gaining permissions through the pods that they create.
+    # Kubernetes gives a pod the pull secrets of its service account.
     - expression: >-
         (variables.volumes.filter(volume, has(volume.secret)).map(volume, [volume.secret.secretName]) +
           variables.pods.filter(pod, variables.kind != 'pods').map(pod, pod.?imagePullSecrets.orValue([]).map(secret, secret.name)) +
@@ -1375,7 +1387,7 @@ data:
     const deadline = Date.now() + Number(TIMEOUT_SECONDS) * 1_000
     const testnet = JSON.parse(readFileSync(`${import.meta.dirname}/testnet.json`, 'utf8'))
     
-    /** Resolves with the object; undefined when there is none. */
+    /** Sends a request to the API server. Resolves with the object, or with undefined if it does not exist. */
     async function request(method, path = '', body = undefined) {
       const answer = await fetch(collection + path, {
         method,

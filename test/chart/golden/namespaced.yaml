@@ -50,7 +50,7 @@ spec:
     - ports:
         - port: 8083
           protocol: TCP
-  # To the API server and the bucket, also where the namespace denies all egress.
+  # The store must reach the API server and the bucket, even if the namespace denies all egress.
   egress:
     - {}
 ---
@@ -232,7 +232,7 @@ metadata:
     app.kubernetes.io/part-of: trellis
     helm.sh/chart: trellis-0.1.0
 rules:
-  # To check the tokens of runners.
+  # The store checks the tokens of runners.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
     verbs: [create]
@@ -317,7 +317,7 @@ rules:
     verbs: [get]
 ---
 # Source: trellis/templates/roles.yaml
-# For the lease, in the operator's own namespace.
+# This role covers the lease of the leader election, in the operator's own namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -356,7 +356,7 @@ metadata:
 rules:
   - apiGroups: [trellis.dev]
     resources: [testnets]
-    # delete: when its ttl has expired.
+    # The operator deletes a Testnet when its ttl has expired.
     verbs: [list, watch, delete]
   - apiGroups: [trellis.dev]
     resources: [testnets/status]
@@ -364,14 +364,15 @@ rules:
   - apiGroups: [apps]
     resources: [statefulsets]
     verbs: [get, list, watch, create, patch, delete]
-  # The gate of a release waits until these have updated the pods that a Testnet selects.
+  # An experiment that gates a release waits until these workloads have updated the pods that a Testnet selects.
   - apiGroups: [apps]
     resources: [deployments, daemonsets]
     verbs: [get]
   - apiGroups: ['']
     resources: [services, configmaps]
     verbs: [get, list, watch, create, patch, delete]
-  # No get, list or watch. The policy in confinement.yaml limits these verbs to its own.
+  # The operator cannot get, list or watch Secrets. The policy in confinement.yaml limits the other verbs to its own
+  # Secrets.
   - apiGroups: ['']
     resources: [secrets]
     verbs: [create, patch, delete]
@@ -387,9 +388,11 @@ rules:
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: ['']
     resources: [pods]
-    # delete: one that its StatefulSet would not replace. patch: gives a pod its own image again when a runner has not.
+    # The operator deletes a pod that its StatefulSet would not replace. It patches a pod to restore its image if a runner
+    # has failed to do so.
     verbs: [list, watch, delete, patch]
-  # For the label by which a namespace lets Testnets select its pods. In a Role this covers only that Role's namespace.
+  # The operator reads the label by which a namespace lets Testnets select its pods. In a Role, this covers only that
+  # Role's namespace.
   - apiGroups: ['']
     resources: [namespaces]
     verbs: [get]
@@ -401,14 +404,14 @@ rules:
     verbs: [list, watch, create, patch]
   - apiGroups: [trellis.dev]
     resources: [chaosexperiments]
-    # create, delete: the runs of a schedule or of repeats.
+    # The operator creates and deletes the runs of a schedule or of repeats.
     verbs: [get, list, watch, create, delete]
   - apiGroups: [trellis.dev]
     resources: [chaosexperiments/status]
     verbs: [patch]
   - apiGroups: [batch]
     resources: [jobs]
-    # delete: of an experiment that is aborted or over.
+    # The operator deletes the Job of an experiment that is aborted or over.
     verbs: [get, list, watch, create, delete]
   - apiGroups: ['']
     resources: [serviceaccounts]
@@ -435,7 +438,7 @@ metadata:
     app.kubernetes.io/part-of: trellis
     helm.sh/chart: trellis-0.1.0
   annotations:
-    # Experiments that run while the release is uninstalled still need it.
+    # Experiments that are running when the release is uninstalled still need this role.
     helm.sh/resource-policy: keep
 rules:
   - apiGroups: [trellis.dev]
@@ -444,29 +447,30 @@ rules:
   - apiGroups: [trellis.dev]
     resources: [chaosexperiments/status]
     verbs: [patch]
-  # For the logs of the nodes in the evidence, without the lines of earlier experiments.
+  # The runner reads the logs of the nodes for the evidence, without the lines of earlier experiments.
   - apiGroups: ['']
     resources: [pods/log]
     verbs: [get]
   - apiGroups: [trellis.dev]
     resources: [chaosexperiments]
     verbs: [list]
-  # For its journal, and the genesis of the testnet.
+  # The runner needs these for its journal, and for the genesis of the testnet.
   - apiGroups: ['']
     resources: [configmaps]
     verbs: [get, create, patch]
   - apiGroups: ['']
     resources: [pods]
-    # delete: faults that kill pods. patch: faults that replace their images.
+    # Some faults delete pods, and others patch them to replace their images.
     verbs: [list, watch, delete, patch]
-  # For pods that a Testnet selects: whether their namespace has opted in, and the addresses at which their peers dial them.
+  # For pods that a Testnet selects, the runner reads whether their namespace has opted in, and at which addresses their
+  # peers dial them.
   - apiGroups: ['']
     resources: [namespaces]
     verbs: [get]
   - apiGroups: ['']
     resources: [services]
     verbs: [list]
-  # For the reason why a kubelet ends a container, and to report when its faults begin and end.
+  # The runner reads why a kubelet has ended a container, and reports when its own faults begin and end.
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [list, watch, create, patch]
@@ -487,7 +491,7 @@ metadata:
 rules:
   - apiGroups: [trellis.dev]
     resources: [testnets]
-    # delete: when its ttl has expired.
+    # The operator deletes a Testnet when its ttl has expired.
     verbs: [list, watch, delete]
   - apiGroups: [trellis.dev]
     resources: [testnets/status]
@@ -495,14 +499,15 @@ rules:
   - apiGroups: [apps]
     resources: [statefulsets]
     verbs: [get, list, watch, create, patch, delete]
-  # The gate of a release waits until these have updated the pods that a Testnet selects.
+  # An experiment that gates a release waits until these workloads have updated the pods that a Testnet selects.
   - apiGroups: [apps]
     resources: [deployments, daemonsets]
     verbs: [get]
   - apiGroups: ['']
     resources: [services, configmaps]
     verbs: [get, list, watch, create, patch, delete]
-  # No get, list or watch. The policy in confinement.yaml limits these verbs to its own.
+  # The operator cannot get, list or watch Secrets. The policy in confinement.yaml limits the other verbs to its own
+  # Secrets.
   - apiGroups: ['']
     resources: [secrets]
     verbs: [create, patch, delete]
@@ -518,9 +523,11 @@ rules:
     verbs: [get, list, watch, create, patch, delete]
   - apiGroups: ['']
     resources: [pods]
-    # delete: one that its StatefulSet would not replace. patch: gives a pod its own image again when a runner has not.
+    # The operator deletes a pod that its StatefulSet would not replace. It patches a pod to restore its image if a runner
+    # has failed to do so.
     verbs: [list, watch, delete, patch]
-  # For the label by which a namespace lets Testnets select its pods. In a Role this covers only that Role's namespace.
+  # The operator reads the label by which a namespace lets Testnets select its pods. In a Role, this covers only that
+  # Role's namespace.
   - apiGroups: ['']
     resources: [namespaces]
     verbs: [get]
@@ -532,14 +539,14 @@ rules:
     verbs: [list, watch, create, patch]
   - apiGroups: [trellis.dev]
     resources: [chaosexperiments]
-    # create, delete: the runs of a schedule or of repeats.
+    # The operator creates and deletes the runs of a schedule or of repeats.
     verbs: [get, list, watch, create, delete]
   - apiGroups: [trellis.dev]
     resources: [chaosexperiments/status]
     verbs: [patch]
   - apiGroups: [batch]
     resources: [jobs]
-    # delete: of an experiment that is aborted or over.
+    # The operator deletes the Job of an experiment that is aborted or over.
     verbs: [get, list, watch, create, delete]
   - apiGroups: ['']
     resources: [serviceaccounts]
@@ -566,7 +573,7 @@ metadata:
     app.kubernetes.io/part-of: trellis
     helm.sh/chart: trellis-0.1.0
   annotations:
-    # Experiments that run while the release is uninstalled still need it.
+    # Experiments that are running when the release is uninstalled still need this role.
     helm.sh/resource-policy: keep
 rules:
   - apiGroups: [trellis.dev]
@@ -575,29 +582,30 @@ rules:
   - apiGroups: [trellis.dev]
     resources: [chaosexperiments/status]
     verbs: [patch]
-  # For the logs of the nodes in the evidence, without the lines of earlier experiments.
+  # The runner reads the logs of the nodes for the evidence, without the lines of earlier experiments.
   - apiGroups: ['']
     resources: [pods/log]
     verbs: [get]
   - apiGroups: [trellis.dev]
     resources: [chaosexperiments]
     verbs: [list]
-  # For its journal, and the genesis of the testnet.
+  # The runner needs these for its journal, and for the genesis of the testnet.
   - apiGroups: ['']
     resources: [configmaps]
     verbs: [get, create, patch]
   - apiGroups: ['']
     resources: [pods]
-    # delete: faults that kill pods. patch: faults that replace their images.
+    # Some faults delete pods, and others patch them to replace their images.
     verbs: [list, watch, delete, patch]
-  # For pods that a Testnet selects: whether their namespace has opted in, and the addresses at which their peers dial them.
+  # For pods that a Testnet selects, the runner reads whether their namespace has opted in, and at which addresses their
+  # peers dial them.
   - apiGroups: ['']
     resources: [namespaces]
     verbs: [get]
   - apiGroups: ['']
     resources: [services]
     verbs: [list]
-  # For the reason why a kubelet ends a container, and to report when its faults begin and end.
+  # The runner reads why a kubelet has ended a container, and reports when its own faults begin and end.
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [list, watch, create, patch]
@@ -911,7 +919,8 @@ metadata:
     app.kubernetes.io/part-of: trellis
     helm.sh/chart: trellis-0.1.0
 spec:
-  # It has the index of the results in memory, so there are never two. Runners and commands wait for the next one.
+  # The store keeps the index of the results in memory, so two must never run at once. While it is replaced, runners and
+  # commands wait.
   replicas: 1
   strategy:
     type: Recreate
@@ -951,7 +960,7 @@ spec:
           ports:
             - name: api
               containerPort: 8083
-          # It listens once it has read the index.
+          # The store listens only after it has read its index.
           startupProbe:
             tcpSocket:
               port: api
@@ -1044,7 +1053,7 @@ data:
     const deadline = Date.now() + Number(TIMEOUT_SECONDS) * 1_000
     const testnet = JSON.parse(readFileSync(`${import.meta.dirname}/testnet.json`, 'utf8'))
     
-    /** Resolves with the object; undefined when there is none. */
+    /** Sends a request to the API server. Resolves with the object, or with undefined if it does not exist. */
     async function request(method, path = '', body = undefined) {
       const answer = await fetch(collection + path, {
         method,

@@ -307,7 +307,8 @@ metadata:
     app.kubernetes.io/part-of: trellis
     helm.sh/chart: trellis-0.1.0
 spec:
-  # It has the index of the results in memory, so there are never two. Runners and commands wait for the next one.
+  # The store keeps the index of the results in memory, so two must never run at once. While it is replaced, runners and
+  # commands wait.
   replicas: 1
   strategy:
     type: Recreate
@@ -347,7 +348,7 @@ spec:
           ports:
             - name: api
               containerPort: 8083
-          # It listens once it has read the index.
+          # The store listens only after it has read its index.
           startupProbe:
             tcpSocket:
               port: api
@@ -440,7 +441,7 @@ data:
     const deadline = Date.now() + Number(TIMEOUT_SECONDS) * 1_000
     const testnet = JSON.parse(readFileSync(`${import.meta.dirname}/testnet.json`, 'utf8'))
     
-    /** Resolves with the object; undefined when there is none. */
+    /** Sends a request to the API server. Resolves with the object, or with undefined if it does not exist. */
     async function request(method, path = '', body = undefined) {
       const answer = await fetch(collection + path, {
         method,
