@@ -29,7 +29,7 @@ table{border-collapse:collapse;width:100%;font-size:14px}
 th{text-align:left;color:var(--soft);font-weight:600;font-size:13px}
 th,td{padding:6px 14px 6px 0;border-bottom:1px solid var(--rule);vertical-align:top;overflow-wrap:anywhere}
 summary{margin:18px 0 8px;font-size:17px;font-weight:600;cursor:pointer;overflow-wrap:anywhere}
-.checks td,.checks th{padding-left:3px;padding-right:3px}.checks th{vertical-align:bottom}.checks td:first-child{white-space:nowrap}.checks .turned{writing-mode:vertical-rl;transform:rotate(180deg)}
+.checks td,.checks th{padding-left:3px;padding-right:3px}.checks th{vertical-align:bottom}.checks td+td,.checks th{white-space:nowrap}.checks .turned{writing-mode:vertical-rl;transform:rotate(180deg)}
 td.when{white-space:nowrap;font-variant-numeric:tabular-nums}
 .finding{display:grid;grid-template-columns:26px 210px minmax(0,1fr);column-gap:10px;padding:10px 0;border-bottom:1px solid var(--rule)}
 .finding .mark{font-size:17px;line-height:1.3;font-weight:700}
