@@ -13,8 +13,8 @@ export function attachedFields(group: TestnetGroup, node: ListedNode, groupWeigh
   return {
     peerId,
     ...(isProducer(group) && { validator: validator.replace(/^0x/, ''), weight }),
-    // The node is not a validator yet, so the file has no validator id for it. Its peer id must be the name that the
-    // set will use.
+    // A node that may join the set later has no validator id in the file. Its peer id is taken as the name by which the
+    // set will list it.
     ...(canJoin && !isProducer(group) && { validator: peerId.replace(/^0x/, '') }),
     attached: {
       url,
@@ -30,6 +30,6 @@ export function attachedFields(group: TestnetGroup, node: ListedNode, groupWeigh
 export const attachedValues = ({ name, index, attached }: NodeSpec, prefix = ''): Record<string, string> =>
   listedNodeValues({ name, url: required(attached, 'the address of the attached node', name).url }, index, prefix)
 
-/** Returns the port of a selected node inside its container or pod; undefined for any other node. */
+/** Returns the API port of a node that is an attached container or pod; undefined for any other node. */
 export const selectedPorts = (node: NodeSpec | undefined): { readonly api: number } | undefined =>
   node?.attached?.source ? { api: Number(attachedValues(node).port) } : undefined

@@ -65,13 +65,14 @@ export function expand(testnet: Testnet, given?: Genesis): ExpandedTestnet {
   const staticPeers = staticPeersOf(members, spec, seed)
   const load = spec.load ?? builtInLoad
   const promises = chainPromises(testnet)
+  // Nodes that were added after the genesis are not in it, so they have no funds for the load and no weight.
   const isIn = membership(given)
   const senders = loadSenders(members, spec).filter(({ name }) =>
     isIn.account(() => derive(seed, `load/${name}/0`).publicKey),
   )
   const sending = new Set(senders.map(({ name }) => name))
-  // Clients take the address in our genesis as their private key, so that their genesis follows from ours whichever
-  // nodes are left.
+  // A built-in node gets the private key of a load account. A client gets its address in our genesis, and uses that as
+  // a private key. So the client's genesis can be derived from ours alone, even after nodes were removed.
   const loadKey = (name: string, index: number): string =>
     derive(seed, `load/${name}/${index}`)[runsClients(spec) ? 'publicKey' : 'seed']
 

@@ -76,7 +76,8 @@ function chainOf(testnet: Testnet): { genesis: string; fixed: ChainParts; inputs
 }
 
 /**
- * Returns the hashes of the genesis that the presets write. No genesis has an address or a path in it, so any will do.
+ * Returns the hashes of the genesis that the presets write. No genesis contains a network address or a path, so this
+ * passes made-up ones.
  */
 function genesisOfClients(expanded: ExpandedTestnet): string[] {
   if (expanded.protocol === 'trellis') return []

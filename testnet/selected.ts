@@ -66,7 +66,8 @@ export function withSelected(
   const violations: RuleViolation[] = []
   const groupOf = new Map<string, string>()
   const groupNames = new Set(testnet.spec.groups.map(({ name }) => name))
-  // A name that is valid as it stands never goes to another node.
+  // All found names are reserved first. So if `node_1` and `node-1` are found, the latter keeps its name, and the
+  // former becomes `node-1-2`.
   const taken = new Set([...groupNames, ...[...found.values()].flat().map(({ name, source }) => name ?? source)])
   const groups = testnet.spec.groups.map((group, index) => {
     const { port, validators = {} } = required(group.containers ?? group.pods, 'the selection of group', group.name)

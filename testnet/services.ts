@@ -26,8 +26,8 @@ export interface NodesAndServices {
 export const processesIn = ({ nodes, services = [] }: NodesAndServices): ProcessSpec[] => [...nodes, ...services]
 
 /**
- * Returns the services of a testnet. One of a Compose project keeps its own command, and unless it is a relayer may
- * talk to any node.
+ * Returns the services of a testnet. A service of a Compose project keeps its own command, so `command` is only a
+ * stand-in. It counts as using every node, unless it lists the nodes that it uses.
  */
 export function serviceSettingsOf({ services = [], compose, groups }: Testnet['spec']): ServiceSpec['settings'][] {
   const all = groups.flatMap(({ nodes = [] }) => nodes.map(({ name }) => name))
@@ -104,8 +104,8 @@ export const usedPorts = (testnet: NodesAndServices, service: ServiceSpec) =>
   )
 
 /**
- * Returns the spec with an idle service for each bridge that has commands. Only a cluster has those, and no run selects
- * or judges them.
+ * Returns the spec with an idle service for each bridge that has commands, which gives those commands a pod to run in.
+ * Only a cluster has such services, and no run selects or judges them.
  */
 export function withBridgeServices(spec: Testnet['spec']): Testnet['spec'] {
   const added = (spec.bridges ?? []).flatMap(({ send, image }, index) =>

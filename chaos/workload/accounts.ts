@@ -13,7 +13,7 @@ import { required } from '../../foundation/required.ts'
 const MAX_PENDING = 1_000
 /** Executed transactions are remembered too, because a reorg makes them pending again. */
 const MAX_REMEMBERED = { ofOne: 2 * MAX_PENDING, ofAll: 50_000 }
-/** This share of the accounts is withheld from nodes that are behind, or that already have their part. */
+/** When only this share of the accounts is idle, a node that is behind or already has its fair share gets no more. */
 const RESERVE = 0.25
 
 export interface PendingTransaction extends Pick<SendResult, 'id' | 'outcome'> {
@@ -77,10 +77,12 @@ export class SendingAccount {
     if (!isRepeated) this.stuckMs = 0
     const position = this.#sent.findLastIndex(sent => sent.cursor === cursor)
     this.isStranded = false
+    // The node expects the cursor that we would use next, so it has executed everything.
     if (cursor === this.cursor) this.#resume(cursor, this.#follows)
+    // The node expects the cursor of a sent transaction, so that one and all later ones still wait.
     else if (position >= 0) this.pending = this.#sent.length - position
     // Another transaction has moved the cursor: one of an earlier run, one that was given up, or one whose answer was
-    // lost.
+    // lost. An account that has sent before believes this only when the same cursor is read twice in a row.
     else if (cursor !== null && isCurrent && (isRepeated || this.#sent.length === 0)) this.#resume(cursor)
     else {
       this.isHalted = true
@@ -105,8 +107,10 @@ export class SendingAccount {
     place: Pick<PendingTransaction, 'node' | 'startedAt' | 'sentAt'>,
   ): SentTransaction[] {
     const sent = answers.filter(answer => answer.kind === 'send')
-    // A refusal leaves its cursor free, unless a later transaction builds on it.
+    // Refused transactions at the end of the call leave their cursors free. A refused one before the last that may have
+    // arrived counts as pending, because that later transaction builds on it.
     const taken = sent.findLastIndex(({ outcome }) => outcome !== 'failed') + 1
+    // Something was refused or not sent, and nothing is pending. Our cursor may be wrong, so it is read again.
     if (taken < answers.length && this.pending + taken === 0) this.checkedAt = Number.NEGATIVE_INFINITY
     this.#sent.splice(0, this.#sent.length - Math.max(this.pending, this.#remembered))
     return sent.map((answer, position) => {
@@ -162,9 +166,12 @@ export class AccountPool {
     if (moving.length >= wanted) return
     const idle = this.all.filter(account => account.node !== node && isIdle(account))
     const isPlenty = idle.length > RESERVE * this.all.length
+    // While many accounts are idle, a node may hold twice its share. After that it may hold only its share, and a node
+    // that is behind gets no more.
     const leastPart = isCurrent ? part : 0
     const allowed = (isPlenty ? 2 * part : leastPart) - this.of(node).length
     const unused = idle.filter(account => account.node === undefined)
+    // An idle account of another node is taken only if none is unused and this node could not send otherwise.
     const offered = unused.length > 0 || moving.length > 0 ? unused : idle.slice(0, 1)
     for (const account of offered.slice(0, Math.max(0, Math.min(allowed, wanted - moving.length)))) {
       Object.assign(account, { node, isHalted: true, checkedAt: Number.NEGATIVE_INFINITY })

@@ -114,11 +114,12 @@ export class BlockReader {
 
   /** Gives the unread blocks of a chain another try in the next step. */
   retry(chain: NodeChain): void {
+    // An infinite `dueAt` marks a block that is being read right now.
     for (const block of this.blocksOf(chain))
       if (!block.executions && Number.isFinite(block.dueAt)) this.#unread.add(Object.assign(block, { dueAt: 0 }))
   }
 
-  /** Reads a block at a node, and records the answer. Results that equal the first ones are not recorded again. */
+  /** Reads a block at a node, and records the reading. It leaves out the executions if they equal the first ones. */
   async read(block: FollowedBlock, { name, wallet }: ReadNode): Promise<void> {
     const { log, now, heightOf } = this.#parts
     const start = now()
@@ -157,6 +158,7 @@ export class BlockReader {
       if (!this.#nodes.some(isFree)) return
       if (block.dueAt > now) continue
       const { height, source, tries } = block
+      // If no node has the block on its chain now, as after a reorg, the node that showed it may still store it.
       const holders = this.#nodes.filter(node => hasBlock(node, block))
       const free = (holders.length > 0 ? holders : this.#nodes.filter(({ name }) => name === source)).filter(isFree)
       const chosen = free[(height + tries) % free.length]

@@ -120,7 +120,10 @@ export class NodeVisitor {
     dropOldest(this.#waiting, WAITING.most)
   }
 
-  /** Looks up transactions that wait for a block. If one is already gone, a later restart cannot excuse its loss. */
+  /**
+   * Looks up transactions that have waited long for a block. This shows if the node has dropped one while it was
+   * running. Without that lookup, the judge would put the loss down to a later restart of the node.
+   */
   async checkWaiting(node: ReadNode): Promise<void> {
     const now = this.#parts.now()
     const all = this.#waiting.values().filter(({ since, waitMs }) => now - since >= waitMs)
@@ -131,7 +134,10 @@ export class NodeVisitor {
       if (answer.kind === 'lookup' && answer.found === 'block') this.#waiting.delete(hashKey(answer.id))
   }
 
-  /** Looks up transactions of blocks that the node has lost or left. Only an answer that names a block is evidence. */
+  /**
+   * Looks up transactions of blocks that are no longer on the node's chain, because its index may still point to them.
+   * "Not found" is a right answer then, so only answers that name a block are recorded.
+   */
   async checkLeftBlocks(node: ReadNode): Promise<void> {
     const { log, rng, lookupsPerSecond } = this.#parts
     if (lookupsPerSecond === 0) return
@@ -226,6 +232,8 @@ export class NodeVisitor {
   async checkBlocks(node: ReadNode): Promise<boolean> {
     const { blocks, nodes, rng } = this.#parts
     const due = this.#findDue(node)
+    // A block that is checked again is always read at this node. A new block is read by chance, so that about
+    // `comparing` of all nodes read it besides its source. A block with 50 executions gets about 4 such readings.
     const isCompared = (block: FollowedBlock): boolean => {
       const comparing = Math.min(MAX_COMPARING_NODES, COMPARED_EXECUTIONS / executionsOf(block).length)
       return this.#checked.has(block) || (block.source !== node.name && rng() * nodes < comparing)
@@ -256,7 +264,8 @@ export class NodeVisitor {
       miss.dueAt = now + RETRY_MS * 2 ** ++miss.tries
       const hasFailed = answer.outcome !== 'ok'
       const isSettled = miss.expected ? agrees(answer, miss.expected) : !hasFailed
-      // A few errors are enough to show that they last.
+      // A query that still fails after `MAX_TRIES` is kept for a last try at the end of the run. But if many are kept,
+      // it is dropped, because a few errors are enough to show that they last.
       if (isSettled || (hasFailed && miss.tries >= MAX_TRIES && this.#misses.size > VISIT.retries))
         this.#misses.delete(JSON.stringify(miss.query))
     }
@@ -276,7 +285,7 @@ export class NodeVisitor {
       this.#due.add(block)
     }
     add(this.#parts.blocks.blocksOf(node.chain).next().value)
-    // This also visits the parents that it adds.
+    // This walks down from the head to the blocks that were seen before, because the loop also visits what it adds.
     for (const block of this.#due) {
       add(block.parent)
       const isReplaced = block.height <= node.chain.height && !hasBlock(node, block)
@@ -292,6 +301,8 @@ export class NodeVisitor {
   async #lookUp(node: ReadNode, blocks: readonly FollowedBlock[]): Promise<boolean> {
     const { log, now, rng, lookupsPerSecond } = this.#parts
     if (lookupsPerSecond === 0 || !node.terms.queries.includes('lookup')) return true
+    // The budget is counted in time: each lookup moves `#usedUntil` forward, and the time from there until now is what
+    // is left. If that is too little, each block gets the same share of its lookups, and at least one.
     this.#usedUntil = Math.max(this.#usedUntil, now() - 1_000 * SAVED_SECONDS)
     const allowed = Math.min(VISIT.calls * node.terms.batch, ((now() - this.#usedUntil) * lookupsPerSecond) / 1_000)
     const share = allowed / blocks.reduce((sum, block) => sum + executionsOf(block).length, 0)
@@ -377,8 +388,8 @@ const executionsOf = (block: FollowedBlock) => required(block.executions, 'the r
 const queryFor = ({ execution: { id } }: BlockLookup): WalletQuery => ({ kind: 'lookup', id })
 
 /**
- * Returns the queries that repeat a failed read of events or of the newest state. A node may limit a range, but not to
- * less than a block.
+ * Returns the queries that repeat a failed read of events or of the newest state. A range of events is asked again as a
+ * whole, and for its last block alone. A node may refuse a range as too long, but it must answer for one block.
  */
 function repetitionsOf(answer: Answer): WalletQuery[] {
   if (answer.outcome === 'ok' || answer.kind === 'lookup') return []

@@ -49,7 +49,7 @@ export class OperationLog {
     return this.#items.queries < this.#allowedQueries
   }
 
-  /** True if there is room for queries in bulk, which must leave room for the others. */
+  /** True if the queries have used less than half of their room. Only then are written keys read back in bulk. */
   get hasSpareRoom(): boolean {
     return this.#items.queries < this.#allowedQueries / 2
   }

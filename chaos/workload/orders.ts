@@ -72,8 +72,8 @@ export class OrderDesk {
   }
 
   /**
-   * Counts generated transactions against the limit, or returns why it allows none. Their fees are not counted, because
-   * their funding was, and pays them.
+   * Counts generated transactions against the limit, or returns why it allows none. Their fees are not counted here.
+   * The generator's accounts pay them from their funding, which `prepare` has already counted.
    */
   chargeGenerated(count = 1): string | undefined {
     if (this.roomForGenerated === 0)
@@ -102,7 +102,10 @@ export class OrderDesk {
     return wanted.map((_, position) => answers[position] ?? { kind: 'unsent', reason: 'the limit is reached' })
   }
 
-  /** Returns the fees that one call with this many orders may spend. */
+  /**
+   * Returns the fees that one call with this many orders may spend: twice the highest cost so far for each order, and a
+   * spare part. While no cost is known, it is half of the remaining fees and the spare part.
+   */
   #budgetFor(orders: number): bigint {
     const usual = this.#highestCost === undefined ? this.#fees / 2n : 2n * this.#highestCost * BigInt(orders)
     const wanted = usual + this.#fees / SPARE_PART

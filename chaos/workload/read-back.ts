@@ -18,7 +18,7 @@ const SHOWN_MS = POLL_MS + CLOCK_MS
 const MAX_TRANSACTIONS = 50_000
 /** One visit looks at this many blocks, and reads at most this many keys that no other node has read. */
 const VISIT = { blocks: 256, keys: 256 }
-/** If there are too many keys to read all at every node, the nodes together repeat this many in one visit each. */
+/** If there are too many keys to read all at every node, each node repeats this many divided by the number of nodes. */
 const REPEATED_KEYS = 64
 
 export interface ReadBackParts {
@@ -75,7 +75,10 @@ export class KeyReadBack {
     if (keys.size > 0 && (await read(keys))) for (const block of first) this.#answered.add(block)
   }
 
-  /** Returns the blocks that have become old enough at this node since its last visit. */
+  /**
+   * Returns the blocks whose writes the node must show by now, and that were not returned for it before. These are the
+   * blocks that were at least `readLag` below its head at an earlier visit, at least `SHOWN_MS` ago.
+   */
   #takeDue({ name, chain }: ReadNode): FollowedBlock[] {
     const { blocks, now, readLag } = this.#parts
     const before = this.#progress.get(name) ?? { done: new WeakSet(), height: 0, at: Number.NEGATIVE_INFINITY }

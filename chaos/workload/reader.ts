@@ -27,7 +27,10 @@ const MAX_MISSING = 2_000
 /** In one step, at most this many reads follow an acknowledged write. */
 const FRESH_READS = 8
 
-/** The first state is read again when it is this old and this deep, so that no fork can explain its values. */
+/**
+ * The opening reads may have seen a block that was reverted later. So they are repeated at their height, once that
+ * height is this old and this deep.
+ */
 const SETTLED = { ms: 4_000, blocks: 6 }
 
 interface VisitedNode {
@@ -131,6 +134,8 @@ export class WorkloadReader {
         await reader.ask(node, lookups)
         await reader.retryMisses(node, true)
         while (await reader.checkBlocks(node));
+        // The keys are read once for each process, and once more if the last pending transaction has reached a block
+        // since then.
         const isNew = closedStart !== node.startedAt
         const isDrained = missing.length === 0
         if (!isChosen || !(isNew || (isDrained && !visited.wasDrained))) return

@@ -10,8 +10,8 @@ import { AccountPool, type SendingAccount } from './accounts.ts'
 /** A node has at most this many open requests. */
 const MAX_OPEN_REQUESTS = 4
 /**
- * Requests are costly, so while the chain works, the nodes take turns over this many steps, or over one block interval
- * if that is shorter.
+ * Requests are costly, so while the chain works, each step sends to only a part of the nodes, in larger batches. Every
+ * node gets its turn within this many steps, or within one block interval if that is shorter.
  */
 const ROUND_STEPS = 4
 /**
@@ -22,8 +22,9 @@ const MAX_BACKLOG_MS = 1_000
 /** An account's cursor is read at most this often. A cursor that is urgently needed is read four times as often. */
 const CHECK = { blocks: 2, ms: 2_000 }
 /**
- * A transaction that its node does not have is given up after this wait on a working chain. Some clients take their own
- * transactions up again ten seconds after a restart, and then once a minute.
+ * A transaction that its node does not have is given up after this wait on a working chain. The wait for an `accepted`
+ * one is long, because some clients reload their own transactions ten seconds after a restart, and then once a minute.
+ * A transaction is `doubtful` if its node did not clearly accept it, or was allowed to lose it.
  */
 const PATIENCE = { accepted: { blocks: 30, ms: 90_000 }, doubtful: { blocks: 5, ms: 15_000 } }
 /**
@@ -164,6 +165,8 @@ export class LoadSender {
       return unclear ? open === 0 && unclear.dueAt <= this.#parts.now() : open < MAX_OPEN_REQUESTS
     }
     if (rate === 0 || this.#due < 1) return
+    // The due transactions are split among the nodes whose turn is in this step. With 8 free nodes and 4 steps, 2 nodes
+    // get half of them each.
     const steps = isWorking ? Math.min(ROUND_STEPS, Math.ceil(blockIntervalMs / stepMs)) : 1
     const part = Math.ceil(Math.floor(this.#due) / Math.ceil(targets.filter(isFree).length / steps))
     while (this.#due >= 1 && targets.some(isFree)) {
@@ -198,6 +201,7 @@ export class LoadSender {
     const chosen = this.#pool.choose(node.name, wanted, count)
     if (this.#step.rate === 0 || (hasAccounts && chosen.length === 0)) return 0
     const orders = chosen.map(account => {
+      // Only an account's first order has the cursor. The wallet builds each further one on the one before.
       const order = { account: account.index, ...(!account.isBusy && { cursor: account.cursor }) }
       account.isBusy = true
       return order
@@ -230,6 +234,7 @@ export class LoadSender {
   /** Returns whether it is time to read the account's cursor again. */
   #needsCheck({ isBusy, isHalted, pending, checkedAt }: SendingAccount): boolean {
     if (isBusy || (pending === 0 && !isHalted && Number.isFinite(checkedAt))) return false
+    // The read is urgent if the account cannot send, or has used half of its room for pending transactions.
     const isNeeded = isHalted || 2 * pending >= this.#pool.maxPending
     return this.#parts.now() - checkedAt >= this.#durationMs(CHECK) / (isNeeded ? 4 : 1)
   }
@@ -241,6 +246,7 @@ export class LoadSender {
     const cursors = await readCursors(node, indices)
     const now = this.#parts.now()
     const settle = async (account: SendingAccount, position: number): Promise<void> => {
+      // An account counts as stuck only while nothing kept its transactions from a block, and its own node says so.
       const couldMove = cursors && this.#step.isWorking && node.isCurrent && node.name === account.node
       if (couldMove && Number.isFinite(account.checkedAt))
         account.stuckMs += Math.min(now - account.checkedAt, this.#durationMs(CHECK))
@@ -261,6 +267,7 @@ export class LoadSender {
     if (!holder || account.stuckMs < this.#durationMs(isDoubtful ? PATIENCE.doubtful : PATIENCE.accepted)) return
     const canAsk = id !== undefined && holder.terms.queries.includes('lookup')
     const answers = canAsk ? await holder.wallet.query([{ kind: 'lookup', id }]).catch(() => undefined) : []
+    // If the node still has the transaction, or the lookup has failed, it is asked again after half of the wait.
     const isAlive = answers?.some(it => it.kind === 'lookup' && (it.found === 'pool' || it.succeeded)) ?? true
     if (isAlive) account.stuckMs /= 2
     else account.giveUp()

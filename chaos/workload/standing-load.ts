@@ -75,7 +75,7 @@ export class StandingLoad {
       if (!terms) continue
       sender ??= new LoadSender({
         accounts: Array.from({ length: terms.accounts }, (_, account) => account),
-        // The file says from how many accounts it sends.
+        // The user has set the number of accounts, so all of them send and none is kept as a spare.
         usedShare: 1,
         maxPending: terms.maxPending,
         now: () => performance.now(),

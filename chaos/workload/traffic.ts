@@ -54,7 +54,8 @@ export class WorkloadTraffic {
     const free = Array.from({ length: terms.accounts }, (_, account) => account)
     const kept = free.length > 2 ? Math.ceil(CONFLICT_SHARE * free.length) : 0
     this.#conflictAccounts = free.splice(free.length - kept).map(account => ({ account, used: new Set() }))
-    // Each stream needs an account of its own.
+    // Each stream needs an account of its own, so with too few accounts the first streams are left out. If transactions
+    // need no account, `slice(-0)` keeps all streams.
     const streams = parts.streams.slice(-free.length)
     this.#streams = streams.map(stream => {
       const sender = new LoadSender({
@@ -86,7 +87,8 @@ export class WorkloadTraffic {
     const all = [...step.nodes.values()]
     for (const { sender, rate, nodes, isBulk } of this.#streams) {
       if (this.last) {
-        // A node also accepts transactions behind one for which it had no room.
+        // After a full mempool, an accepted transaction proves little, because it may wait behind one that was dropped.
+        // So the nodes keep getting transactions until one that was sent after the heal has been executed.
         const jammed = sender.isJammedSince(this.last.since) ? this.last.nodes : []
         const targets = isBulk ? [] : all.filter(({ name }) => jammed.includes(name) || this.#needsLastSend(name))
         sender.step({ ...step, targets, rate: targets.length > 0 ? PROBING_RATE : 0 })
@@ -99,7 +101,7 @@ export class WorkloadTraffic {
     for (const { fault, sides } of cuts.filter(({ fault }) => !this.#cuts.has(fault))) {
       const one = new Set(required(sides[0], 'the first side of fault', fault))
       const other = new Set(required(sides.at(-1), 'the last side of fault', fault))
-      // A bridge is on both sides.
+      // A partition may have a bridge node that belongs to both sides. It gets neither of the conflicting transactions.
       const ends = [one.difference(other), other.difference(one)].map(side => all.filter(({ name }) => side.has(name)))
       if (ends.some(side => side.length === 0)) continue
       this.#cuts.add(fault)
@@ -121,7 +123,10 @@ export class WorkloadTraffic {
     this.#parts.onSent(sent, node, start, isBulk)
   }
 
-  /** Sends pairs of transactions with one cursor, one to each side. Both nodes must have executed the pair before. */
+  /**
+   * Sends pairs of transactions with one cursor, one to each side. An account is skipped unless both nodes show the
+   * same cursor for it, and no earlier pair has used that cursor.
+   */
   async #sendConflicts(sides: readonly (readonly SendingNode[])[]): Promise<void> {
     const { send, onSent, now } = this.#parts
     let pairs = 0

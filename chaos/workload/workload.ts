@@ -36,12 +36,13 @@ import { type LastSends, WorkloadTraffic } from './traffic.ts'
 /** A step lasts half a block interval within these limits. */
 const STEP_MS = { least: 50, most: 250 }
 /**
- * A node is visited once in a block interval, but at most every `least`, and every `perNode` for each node that is
- * read.
+ * A node is visited once in a block interval. But its visits are at least `least` apart on average, and at least
+ * `perNode` times the number of nodes.
  */
 const VISIT_MS = { least: 1_000, perNode: 50 }
 /**
- * All nodes together get at most this many lookups. If more are due, each node is asked about a sample of each block.
+ * All nodes together get at most this many lookups in a second. If more are due, each node is asked about a sample of
+ * each block.
  */
 const LOOKUPS_PER_SECOND = 1_000
 /** The counts are recorded this often, and a wallet that could not send is asked again this often. */
@@ -171,7 +172,7 @@ export class Workload {
     return this.#generated?.begin(order)
   }
 
-  /** Gives a shape to all that the run sends. Returns a function that ends it. */
+  /** Applies a *shape*, which varies the rate over time, to all that the run sends. Returns a function that ends it. */
   shapeLoad(shape: LoadShape): () => void {
     const inForce = { shape, since: this.#parts.now() }
     this.#shapes.add(inForce)
@@ -221,8 +222,9 @@ export class Workload {
   }
 
   /**
-   * Returns why sending has not begun. A failure takes precedence over what wallets say themselves: only the latter
-   * excuses a run without transactions, while a single failure leaves a promise untested.
+   * Returns why sending has not begun. `whyNoSending` means that a wallet cannot send at all, which excuses a run
+   * without transactions. `whyUnsent` means that an attempt has failed or still waits, which leaves a promise untested.
+   * So one node with `whyUnsent` takes precedence over all others.
    */
   get #obstacle() {
     const all = [...this.#obstacles.values()]
@@ -318,7 +320,7 @@ export class Workload {
       this.#obstacles.delete(node)
       if (known.terms.whyNoSending === undefined || this.#light.has(node)) return
       const { load } = this.#parts.record.testnet
-      // The user would otherwise learn of the permission only after the first fix.
+      // If the permission to spend is missing too, the message says so now, so that the user can fix both at once.
       const permission = load.payers && !maySpend(load) ? `. Also, ${whyNotPermitted(load.payers)}` : ''
       const whyNoSending = known.terms.whyNoSending + permission
       if (!this.#findNodes().some(canSend)) this.#obstacles.set(node, { whyNoSending })
@@ -343,9 +345,10 @@ export class Workload {
       const { state, reason } = await this.#prepare(node)
       const cursors = state === 'ready' && (await readCursors(node, [...Array(node.terms.accounts).keys()]))
       if (signal.aborted) return
+      // An empty list means that transactions need no account. A null cursor means that the account has no funds.
       const canPay = cursors && (cursors.length === 0 || cursors.some(cursor => cursor !== null))
       const why = reason ?? `${node.name} shows no account that can pay${state === 'waiting' ? ' yet' : ''}`
-      // A fault can silence a node that has said why it cannot send.
+      // If a node has said why it cannot send, that reason stays when a later call fails, as under a fault.
       if (state !== 'failed' || !this.#obstacles.get(node.name)?.whyNoSending)
         this.#obstacles.set(node.name, state === 'unable' ? { whyNoSending: why } : { whyUnsent: why })
       if (!canPay && state !== 'waiting') failures++
@@ -413,6 +416,7 @@ export class Workload {
       await pause(REFRESH_MS, signal)
       const nodes = this.#findNodes().filter(node => canSend(node) && node.isCurrent && node.terms.accounts > 0)
       const node = nodes[turn % nodes.length]
+      // The funds count as lost if nothing was sent during the pause, and the node knows no funds of account 0.
       if (this.#hasSent || !node || (await readCursors(node, [0]))?.[0] !== null) continue
       if ((await this.#prepare(node)).state !== 'waiting') turn++
     }

@@ -73,8 +73,11 @@ export function bitcoinAnswers(rpc: Rpc): ApiSurvey {
         // `partsOf` files a transaction under the block that the answer names. Two answers that name different blocks
         // would never be compared, so the block's hash is compared separately.
         if (blockhash) add(`the block of transaction ${txid}`, blockhash)
-        // The block is on the node's chain, but an index may still place a transaction in a block that was reverted.
+        // Only a block of the node's chain has confirmations that can be checked. The surveyed block is one. But the
+        // index may place a transaction in a reverted block, for which the answer has 0 confirmations.
         const isCounted = kind.startsWith('getblock') ? confirmations !== undefined : confirmations > 0
+        // `confirmations` grows with the chain, so the height that follows from it is compared instead. That works only
+        // if the head did not move during the requests.
         if (hasOneHead && isCounted) add('the height that `confirmations` implies', head.height - confirmations + 1)
         if (hasOneHead && next && nextblockhash)
           add('what `nextblockhash` names', nextblockhash === next ? 'the next block' : nextblockhash)

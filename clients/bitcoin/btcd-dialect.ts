@@ -78,8 +78,8 @@ export function btcdDialect({ config, restart }: ChainApiParts): BitcoinDialect 
       const { height } = await this.best()
       const missing = startingBlocks().slice(height)
       for (const block of missing) await submitBlock(block)
-      // btcd counts only headers that it got from peers, or read at its start: without another start it would download
-      // the same blocks again from its first peer, and wait for ever.
+      // btcd knows only the headers that it got from peers or read at its start, and not those of submitted blocks.
+      // Without a restart it would ask its first peer for the starting blocks again, and wait for ever.
       if (missing.length > 0) await restart()
     },
     produce: async mark => submitBlock(makeBlock(await template(mark.madeAt), mark)),

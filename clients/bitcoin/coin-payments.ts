@@ -34,7 +34,7 @@ export class CoinPayments {
 
   /** Returns the cursor of each account at the node's head, or null if fees have used up its coin. */
   async cursors(accounts: readonly number[]): Promise<(string | null)[]> {
-    // The first search of a long chain may outlast a call.
+    // Calls share a running search, because the first search of a long chain may take longer than a call may.
     this.#search ??= this.#findCursors().finally(() => {
       this.#search = undefined
     })
@@ -93,7 +93,8 @@ export class CoinPayments {
       for (const moved of transactions.map(each => movedCoin(each)).reverse())
         if (moved && missing.delete(moved.coin)) found.set(moved.coin, moved.cursor)
       hash = parent
-      // After one block for each coin, it is cheaper to ask the node which coins were never spent.
+      // A coin that was never spent would make the search read the whole chain. So once it has read as many blocks as
+      // there are coins, it asks the node which of the missing coins are still in their first outputs.
       if (head.height - height !== this.#coins.length) continue
       for (const coin of missing) if ((await readCoin(this.#rpc, firstCursor(coin))) !== null) missing.delete(coin)
     }

@@ -55,8 +55,8 @@ export function makePayment(coin: number, cursor: string, run: string, serial: n
 }
 
 /**
- * Returns the address that a payment goes to. The divisor is odd, so that a coin changes its address even when all
- * coins take turns.
+ * Returns the address that a payment goes to. When 512 coins take turns, the serials of one coin are 512 apart. The
+ * divisor 63 does not divide that, so the coin still changes its address with each payment.
  */
 const recipientOf = (serial: number): number => 1 + (serial % (ADDRESSES - 1))
 

@@ -4,7 +4,8 @@ import type { ApiSpec, ProtocolSpec, WithPromises } from '../spec/types.ts'
 export const bitcoinProtocol = {
   promises: { blocks: 'lottery', finality: 'none', offersTransactionsOnce: true },
   whyNoTwins: 'Bitcoin miners sign nothing',
-  // Among eleven blocks, the headers must have different seconds.
+  // A header has whole seconds, and its time must be above the median of the last eleven blocks. Blocks that are much
+  // faster than this would push the times ahead of the clock.
   blockInterval: { leastMs: 200, why: 'the times in block headers allow' },
   // These are the periods of btcd's simnet.
   periods: {

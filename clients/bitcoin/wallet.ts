@@ -58,7 +58,8 @@ export function bitcoinWallet(rpc: BitcoinDialect, coins: readonly number[] | un
       return { keys: [], queries, batch: BATCH, maxPending: MAX_CHAIN, ...(await payments.terms()) }
     },
     cursors: accounts => payments.cursors(accounts),
-    // Bitcoin Core refuses more than 16 open requests, and its sends never wait for a block.
+    // Bitcoin Core refuses more than 16 open requests, so the sends share the wallet's few connections. They cannot
+    // block those for long, because a send never waits for a block.
     send: request => onWalletConnections(() => payments.send(request)),
     submit: raw => onWalletConnections(() => submitInOrder(rpc, raw)),
     query(queries) {

@@ -98,6 +98,7 @@ export function describedRoute(bridge: BridgeSettings & Pick<BridgeRoute, 'from'
       for (const field of ['arrived', 'refunded'] as const)
         for (const { id, amount } of payments[field])
           transfers.getOrInsert(id, { id, arrived: [], refunded: [] })[field].push(amount)
+      // `issued` is read first for the same reason: the coins behind it were locked before they were issued.
       const totals = bridge.locked && {
         issued: await answerOf('issued', amount, destination),
         locked: await answerOf('locked', amount, source),

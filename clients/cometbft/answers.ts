@@ -83,8 +83,9 @@ export function cometbftAnswers(target: ApiTarget): ApiSurvey {
 }
 
 /**
- * Adds the fields that decide whether the rest of an answer is compared, so that a wrong value in one of them cannot
- * hide the rest.
+ * Compares two fields that `partsOfResult` uses as conditions: it skips a commit that is not canonical, and a list of
+ * summaries with a wrong length. A node that got one of them wrong would otherwise escape the comparison. Both fields
+ * are settled only once the node has a later block.
  */
 function addDecidingFields(survey: BlockSurvey, height: number, summaries?: Summaries, commit?: Commit): void {
   if (!(Number(summaries?.last_height) > height)) return

@@ -86,8 +86,8 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
    */
   let change: { readonly after: number; set?: ValidatorSet } | undefined
   /**
-   * If the validators have keys that Trellis did not give them, Trellis cannot tell which node each one is. The weights
-   * in the Testnet then count.
+   * True once a validator set has had a member that Trellis can match to a node. Until then no set is reported, and the
+   * weights in the Testnet count.
    */
   let areKeysOurs = false
   let isSyncing = true
@@ -136,8 +136,8 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
   }
 
   /**
-   * Returns who did not sign the block, and the median time at which the others did. The next block's header has the
-   * same time.
+   * Returns who did not sign the block, and the median time at which the others did. That time stands in for the time
+   * in the next block's header, which CometBFT also computes from these votes.
    */
   async function readCommit(height: number): Promise<Pick<ClientBlock, 'timestamp' | 'unsigned'>> {
     const { signed_header } = await ask('commit', { height: String(height) })
@@ -170,6 +170,7 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
       batch.clear()
       if (!isSyncing) await batch.loadPoll(block)
       const { node_info, sync_info, validator_info: validatorInfo } = await ask('status')
+      // The setup has said which validator this node is. If the node signs as another one, that mapping is wrong.
       if (claimed && validatorInfo?.voting_power && findValidator(validatorInfo.address) !== findValidator(config.name))
         throw new ContractError(
           `it is the validator ${validatorInfo.address}: give its group \`role: validator\`, and let the setup write that address into ${IDENTITIES_FILE}`,
@@ -231,6 +232,8 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
             headerTime: header.time,
             ...(areKeysOurs && known?.upTo === height && !isLastOfSet && { nextProposer: keyOf(known.next.proposer) }),
             ...(isLastOfSet && { changesValidators: true }),
+            // A header has the time at which the block before it was committed. So a block's own time is in the next
+            // header, or else follows from its commit.
             ...(next ? { timestamp: next.time } : await readCommit(header.height)),
             ...(!NO_EVIDENCE.includes(header.evidence_hash) && {
               equivocations: await readEquivocations(header.height),
@@ -279,9 +282,9 @@ export function cometbftApi({ config, peerAt }: ChainApiParts): ChainApi {
 }
 
 /**
- * These log lines say that a node has stopped for good. Block sync checks the signatures first, so a block whose
- * results differ is the chain's real block. The same words about a proposal are no failure, because the proposer may be
- * the one with the wrong state.
+ * These log lines say that a node has stopped for good. The second form comes from block sync, which checks a block's
+ * signatures first. So the block is the chain's real one, and this node's state is wrong. The same mismatch in a
+ * proposal is not matched, because there the proposer may be the one with the wrong state.
  */
 const GIVEN_UP = /CONSENSUS FAILURE|Error in validation.*wrong Block\.Header\.(AppHash|LastResultsHash)/
 const STATE_SYNC_GIVEN_UP =

@@ -54,7 +54,8 @@ export class BlockBatch {
         this.#results.set(JSON.stringify(calls[id]), result)
     } catch (error) {
       if ((error as Error).name === 'TimeoutError') throw error
-      // A node or a proxy may limit batches. Single calls then show whether anything else is wrong.
+      // An error without a system code, unlike ECONNREFUSED, is an answer from a node or proxy that may not allow
+      // batches. In both cases the caller falls back to single calls, which show whether anything else is wrong.
       this.#isRefused = (error as NodeJS.ErrnoException).code === undefined
     }
   }

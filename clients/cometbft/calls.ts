@@ -47,6 +47,7 @@ export class CometbftCalls {
   async #request<M extends CometbftMethod>(method: M, all: readonly object[]) {
     const calls = all.map((params, id) => ({ jsonrpc: '2.0', id, method, params }))
     const answers = answersSchema.parse([await postJson(this.target, calls[1] ? calls : calls[0], limits)].flat())
+    // An answer that belongs to none of the calls is an error about the whole request.
     const refusal = answers.find(({ id }) => !calls[id ?? -1])?.error
     if (refusal?.code === INVALID_REQUEST && calls.length > 1) {
       this.batch = Math.floor(calls.length / 2)

@@ -26,6 +26,7 @@ function encode({ code, data, gas_wanted: wanted = '0', gas_used: used = '0' }: 
 export function merkleRoot(leaves: readonly Uint8Array[]): Uint8Array {
   const [first] = leaves
   if (first && leaves.length === 1) return sha256(LEAF, first)
+  // The left subtree gets the greatest power of two that is below the number of leaves: 4 of 5, and 4 of 8.
   const split = 2 ** (31 - Math.clz32(leaves.length - 1))
   return sha256(INNER, merkleRoot(leaves.slice(0, split)), merkleRoot(leaves.slice(split)))
 }

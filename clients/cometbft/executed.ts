@@ -21,7 +21,8 @@ export async function readExecuted(target: ApiTarget, request: ExecutedRequest):
     askCometbft(target, 'block', at),
     // A node may be set up to discard the results.
     askCometbft(target, 'block_results', at).catch(() => undefined),
-    // The next header has this node's state root, because the node would not have executed that block otherwise.
+    // A header has the state root after the block before it. The root in the next header must be this node's own,
+    // because the node would have refused that block otherwise.
     height < last ? askCometbft(target, 'block', { height: String(height + 1) }) : undefined,
   ])
   const root = next ? next.block.header.app_hash : lastRoot?.toString('hex')

@@ -17,8 +17,9 @@ const VOTING_MS = 200
 export const commitTimeoutMs = (blockIntervalMs: number): number => Math.max(1, blockIntervalMs - VOTING_MS)
 
 /**
- * The indexer gets a block only after its commit, and never catches up. A clean shutdown stops it before consensus,
- * which can still commit (findings/cometbft-loses-an-index-at-a-clean-stop.sh).
+ * CometBFT may lose the index entries of its last block. The indexer gets a block only after its commit, and does not
+ * catch up after a restart. That happens in a crash, and also in a clean shutdown, which stops the indexer while
+ * consensus can still commit (findings/cometbft-loses-an-index-at-a-clean-stop.sh).
  */
 const knownBugs = (['index-lost-at-crash', 'index-lost-at-shutdown'] as const).map(symptom => ({
   symptom,
@@ -35,7 +36,7 @@ export const USUAL_EVIDENCE_FIELDS = {
   max_age_num_blocks: String(USUAL_EVIDENCE_AGE.blocks),
   max_age_duration: `${USUAL_EVIDENCE_AGE.seconds}000000000`,
 }
-/** The Cosmos SDK has moved the parameters with v0.50. Each release ignores the other place. */
+/** The Cosmos SDK has moved the parameters with v0.50. Trellis writes both paths, and each release ignores one. */
 const evidencePaths = [
   ['consensus_params', 'evidence'],
   ['consensus', 'params', 'evidence'],
@@ -96,7 +97,7 @@ export const cometbftConsensus = {
   hasSeeds: true,
   // Each block needs three exchanges of messages, each delayed by up to 100 ms.
   blockInterval: { leastMs: 300, why: 'the votes for a block take' },
-  // The setting `block_time_tolerance` is the bound.
+  // The setting `block_time_tolerance` limits how far a node's clock may lag behind the times of the blocks.
   boundsClockLag: true,
 } as const satisfies WithPromises<ProtocolSpec>
 

@@ -32,8 +32,8 @@ const limits = { withinMs: 1_500, maxBytes: 4 * 1_024 * 1_024 }
 const MAX_REQUEST_BYTES = 65_536
 const RETRY_MS = 250
 /**
- * A state sync is reported as a problem after this time. That of a small chain takes 5 s of discovery and a few seconds
- * more.
+ * A state sync is reported as a problem after this time. On a small chain, a sync takes 5 s of discovery and a few
+ * seconds more.
  */
 const OVERDUE_MS = 30_000
 /**
@@ -150,6 +150,7 @@ export class StateSync {
    */
   #lacksApplication(): boolean {
     const { client, dataDir } = this.#parts.config
+    // The folder is looked for only if this is the preset cometbft, and the first snapshot is expected from e2e.
     this.#hasApplication ||=
       client.name !== 'cometbft' ||
       this.#settings.firstHeight !== E2E_SNAPSHOT_INTERVAL ||

@@ -131,7 +131,8 @@ function commitmentsOf(
 ): Commitments {
   const { version, data_hash, last_results_hash } = header
   const isChecked = admitForCommitmentCheck(transactions.length)
-  // A fork may also hash the codespace, which only a failure has.
+  // A fork of CometBFT may also hash the codespace, which only a failed result has. So blocks with one get another
+  // `format`, and the judge does not assume that they hash like the blocks without.
   const rules = JSON.stringify([version, results.some(({ codespace }) => codespace)])
   return {
     format: hash('sha256', rules).slice(0, 8),

@@ -17,6 +17,8 @@ export function nextTurn(set: readonly RankedValidator[]): { proposer: string; s
   const total = sum(set.map(({ power }) => power))
   const ranked = set.map(({ priority }) => priority).sort((a, b) => Number(a - b))
   const spread = required(ranked.at(-1), 'the highest priority') - required(ranked[0], 'the lowest priority')
+  // The steps are those of the specification. Scale the priorities until their spread is at most twice the total power,
+  // center them on zero, and add each validator's power. The highest then proposes, and loses the total power.
   const most = 2n * total
   const scale = spread > most ? (spread + most - 1n) / most : 1n
   const scaled = sum(ranked.map(priority => priority / scale))

@@ -7,8 +7,8 @@ import type { ObservedNode } from '../observer/observed-node.ts'
 import { askCometbft } from './rpc.ts'
 
 /**
- * A power is written with one of this many counts of leading zeros. Otherwise a mempool would reject a repeated change
- * as a duplicate.
+ * The transaction has no nonce, so a mempool would reject a repeated change as a duplicate. To make it differ, the
+ * power gets as many leading zeros as the height modulo this number.
  */
 const SPELLINGS = 256
 
@@ -19,7 +19,6 @@ const SPELLINGS = 256
 export async function changeKvstoreValidator(target: ApiTarget, config: ObservedNode, request: ChangeRequest) {
   const key = Uint8Array.fromHex(validatorKeyOf(config, request.node)).toBase64()
   const height = (await askCometbft(target, 'status')).sync_info.latest_block_height
-  // The transaction has no nonce, so leading zeros in the power take the place of one.
   const power = `${'0'.repeat(height % SPELLINGS)}${request.weight}`
   const tx = btoa(`val=ed25519!${key}!${power}`)
   const { code, log } = await askCometbft(target, 'broadcast_tx_sync', { tx })

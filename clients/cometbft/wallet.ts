@@ -29,8 +29,8 @@ const shortValue = (value: Buffer): string =>
     : value.toString('latin1')
 
 /**
- * The built-in applications ignore the height of a request, and may answer with the state before the height that they
- * name.
+ * Reads a key of the built-in applications. It neither sends nor returns a height, because they ignore the height of a
+ * request, and may answer with the state before the height that they name.
  */
 const storeReader: StateReader = {
   request: ({ key }) => ({ data: Buffer.from(key).toHex() }),

@@ -65,6 +65,7 @@ export function cosmosEffects(
   const gains = reportedGains(events, followed)
   const transfer = result.code === 0 ? decodeTransfer(transaction) : undefined
   const { fromAddress: from = '', toAddress: to = '', amount = [] } = transfer ?? {}
+  // The attribute `acc_seq` names each signer as `address/sequence`. `used` keeps those of the followed accounts.
   const used = events
     .map(event => (event.type === 'tx' ? fieldOf(event, 'acc_seq') : ''))
     .filter(each => addresses.has(required(each.split('/')[0], 'the address of a signer')))
@@ -76,12 +77,15 @@ export function cosmosEffects(
     const received = gains.get(to) ?? 0n
     const isShort = gains.size > 0 && received < signed
     if (received > signed) contradiction = `its events add ${received} to ${to} instead of the signed ${signed}`
+    // The fee is what the sender has lost beyond the transfer that the events report.
     const reported = events.find(event => event.type === 'transfer' && fieldOf(event, 'recipient') === to)
     const fee = -(gains.get(from) ?? 0n) - (reported ? amountOf(reported, denom) : 0n)
-    // A chain may keep a tax. The judge knows whether this one does, and compares the amount with the send.
+    // If the events show less than the signed amount, that is passed on, because a chain may keep a tax, and the judge
+    // knows whether this one does. Otherwise the signed amount replaces what the events say.
     if (isShort) gains.set(to, received)
     else gains.set(from, -signed - fee).set(to, signed)
   }
+  // An unordered transaction does not advance the sequences of its signers.
   const sequences = sequenceChanges(spends && isUnordered(transaction) ? [] : used, events, addresses)
   return {
     changes: [...gains.entries().map(([key, gain]) => ({ key, add: String(gain) })), ...sequences],

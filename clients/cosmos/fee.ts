@@ -16,7 +16,10 @@ const BASE_FEE_FACTOR = 2
  * 500stake)`.
  */
 const REQUIRED = /(?:required: ?|fee for this tx is: |fee \(\S* < )(\d\S*?)[:,;.)]*(?:\s|$)/
-/** A node does not execute a transfer before it is in a block, so only the fee can exceed the funds. */
+/**
+ * Matches a refusal that is about the fee. "Insufficient funds" counts too: a mempool checks only whether the sender
+ * can pay the fee, because the transfer itself is not executed until it is in a block.
+ */
 const ABOUT_FEE = /\bfees?\b|insufficient funds/
 
 /** Returns the coin times `factor` and divided by `divisor`, rounded up; undefined if the text is no coin. */
@@ -32,8 +35,9 @@ function multiplied(coin: string, factor: number, divisor = 1): Coin | undefined
 export const feeAtPrice = (price: string): Coin | undefined => multiplied(price, TRANSFER_GAS_LIMIT)
 
 /**
- * Returns the fee of a transfer from the refusal of a transaction with this gas, which names a sum or a price. Prefers
- * a denomination of which the accounts have funds.
+ * Returns the fee of a transfer, from the refusal of a transaction that had this `gas`. The refusal names either a
+ * price, or the whole fee for that gas, which is then scaled to the gas of a transfer. If it lists several
+ * denominations, one of `funded` is preferred.
  */
 export function requiredFee(reason: string, funded: readonly string[], gas = TRANSFER_GAS_LIMIT): Coin | undefined {
   if (!ABOUT_FEE.test(reason)) return undefined

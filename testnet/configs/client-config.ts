@@ -69,13 +69,15 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const program = programOf(node)
   const { host, ...ports } = place.listen
   const { watch, stored } = exec
+  // These three keep the placeholders that are filled in only with each request, such as a height.
   const { status, api, produce } = fill(written, values, Object.values(requestVariables).flat())
   // A path that begins with `/`, `./` or `../` is resolved like an argument of a command. Any other is in the
   // node's folder.
   const fileAt = (path: string): string =>
     /^\.{0,2}\//.test(path) ? required(absolute([program, path]).at(-1), 'the path', path) : `${place.home}/${path}`
   const speaks = api ? mapApiFiles(apiSettingsOf(api), fileAt) : client.api && { standard: client.api }
-  // Even a filter that closes nothing would break TLS.
+  // The filter is an HTTP proxy before the client's RPC ports, which refuses the closed methods. It would break a
+  // client's own TLS, so such a client gets no filter if no method is closed.
   const closedMethods = client.closedMethods?.length === 0 && hasTlsRpc(client) ? undefined : client.closedMethods
   const namesChainFile = launch.genesis === CHAIN_FILE || placeholdersIn(settings).includes('genesis')
   const presetChanges = Object.fromEntries((launch.setup?.changes ?? []).map(path => [path, launch.files[path]]))

@@ -93,13 +93,14 @@ export function withClients<Config extends PlannedClient>(
     const client = withExec(preset === 'exec' ? anyProgram(settings) : clients[preset], settings.exec)
     const isOverUdp = udpPortsOf({ client, settings }, where.discovery !== undefined).includes('p2p')
     const others = members.filter(member => member.name !== name)
-    // A pod may read its inputs after its testnet has lost some nodes.
+    // A peer that is not a member is skipped, because a pod may read its inputs after its testnet has lost nodes.
     const peers = (named?.map(peer => byName.get(peer)) ?? others).flatMap((peer, at) => {
       if (!peer) return []
       const { name, peerId, ports } = peer
       const address = peer.address ?? { host: where.listen.host, port: required(relays?.[at], 'the relay to', name) }
       const libp2p = isOverUdp && { libp2pId: placeholders.identity(name, 'id.libp2p') }
-      // Members keep the names of their pods, because clients store and compare that list.
+      // With direct connections in pods, a peer is dialled at the present address of its pod, for which the sidecar
+      // later replaces this stand-in. The members keep their DNS names, because clients store and compare that list.
       const present = where.peerHost !== undefined && { host: addressStandIn(name) }
       return [{ name, peerId, ports, ...address, ...present, ...libp2p }]
     })
@@ -119,7 +120,7 @@ export function withClients<Config extends PlannedClient>(
     const launch = client.launch(place)
     const node = { name, client: { client, settings, publicKey } }
     const derived = clientConfig({ node, place, launch }, { ...parts, setupNode })
-    // Where members have addresses, a client may learn any of them.
+    // A client with relays can dial only its own peers. Otherwise it may learn the address of any member.
     const dials = (relays ? peers : others.map(({ name, address }) => ({ name, ...address }))).map(
       ({ name: peer, host, port }) => ({ peer, host, port }),
     )

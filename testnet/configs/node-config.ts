@@ -16,7 +16,7 @@ export interface NodeAddresses {
   readonly admin: number
 }
 
-/** No node allows more connections from one host than this. */
+/** The limit on connections from one host is never set higher than this. */
 const MAX_PER_HOST = 1_000
 
 type Peers = NodeConfig['network']['bootstrap']
@@ -54,6 +54,7 @@ export function nodeConfigs(
   const peersOf = peerLists(expanded, addressOf)
   const { defences, nodes } = expanded
   const nodesPerHost = defences?.hostLimits === false ? MAX_PER_HOST : mostOnOneHost(addresses)
+  // Attackers get this list of all honest nodes with their addresses. It is empty in a testnet without attackers.
   const roster = (nodes.every(isHonest) ? [] : nodes.filter(isHonest)).map(({ name, validator }) => ({
     ...required(peersOf([name])[0], 'the peer', name),
     ...(validator && { validator }),

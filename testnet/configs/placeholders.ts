@@ -91,8 +91,8 @@ export class Placeholders {
   }
 
   /**
-   * Returns the content of `{nodes}`: each node with its group, its weight, its keys and, if all nodes know it by the
-   * same, its address.
+   * Returns the content of `{nodes}`: each node with its group, its weight and its keys. A node also has its address,
+   * if all others reach it at the same one.
    */
   all(): Record<string, unknown>[] {
     return [...this.#nodes.values()].map(node => ({

@@ -12,6 +12,7 @@ import { plannedSidecars, type SidecarPlaces, sidecarConfigs } from './sidecar-c
 
 /** Returns the complete configuration of each node, and then of each service. */
 export function processConfigs(testnet: ExpandedTestnet, places: SidecarPlaces): (NodeConfig | SidecarConfig)[] {
+  // With direct connections the kernel applies the links between regions, so the nodes must not apply them again.
   const expanded = places.direct ? { ...testnet, links: [] } : testnet
   return [...configsOfNodes(expanded, places), ...serviceConfigs(expanded, places)]
 }

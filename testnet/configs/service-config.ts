@@ -25,6 +25,7 @@ function serviceConfig(testnet: ExpandedTestnet, service: ServiceSpec, places: S
     Object.keys(settings.ports ?? {}).map(port => [port, required(client[port], `the port ${port} of service`, name)]),
   )
   const values = { name, home, host, ...portValues(ports) }
+  // These placeholders stay in the text, because their values are known only once a node answers.
   const later = [...placeholdersIn(settings).filter(isVariableName), 'height']
   const { command, prepare = [], env = {}, files = {}, progress, compare } = fill(settings, values, later)
   const absolute = (words: readonly string[]): string[] => places.commandOf(service, words)

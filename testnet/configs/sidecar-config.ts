@@ -75,8 +75,8 @@ export function clientPorts(
 }
 
 /**
- * Tells whether every node needs one address that is valid for all others. Seed nodes would provide such addresses in
- * another way.
+ * Tells whether every node needs one address that is valid for all others. That is so if clients get the addresses of
+ * all members, or if a setup gets `{nodes}`. With seed nodes, all nodes have such an address anyway (seeds.ts).
  */
 const needsMesh = (expanded: ExpandedTestnet): boolean =>
   seedNodesOf(expanded).length === 0 &&
@@ -99,10 +99,10 @@ export function podClientPorts(expanded: ExpandedTestnet): ReturnType<typeof cli
 }
 
 /**
- * Returns a function that gives the peers that a node dials. With `dials: once`, only one node of a pair dials the
- * other. That is a twin, or a node that joins the running testnet, because its peer retries only rarely by then.
- * Otherwise it is the node whose group lists the other's group in `peers`. If that does not decide, it is the later
- * node of the list.
+ * Returns a function that gives the peers that a node dials. Two nodes with `dials: all` dial each other. Otherwise
+ * only one node of a pair dials, and the first of these rules that applies chooses it. A twin dials an ordinary node. A
+ * node that joins the running testnet dials one that was there, which retries only rarely by then. A node dials a group
+ * that its own group lists in `peers`. Failing that, the later node of the list dials.
  */
 function dialledIn({ nodes }: Pick<ExpandedTestnet, 'nodes'>): (node: NodeSpec) => string[] {
   const order = new Map(nodes.map(({ name }, index) => [name, index]))
@@ -172,6 +172,8 @@ export function plannedSidecars(expanded: ExpandedTestnet, places: SidecarPlaces
     genesis,
     nodes: nodes.map(({ name, peerId, validator, client, network }) => {
       const { host, p2p } = addressOf(name)
+      // A node whose blocks Trellis triggers gets the number of its peers that start with the testnet, to wait for
+      // them.
       const firstPeers = network.static.filter(peer => !late.has(peer)).length
       const waits = client?.client.isTriggered
       return {
@@ -188,12 +190,15 @@ export function plannedSidecars(expanded: ExpandedTestnet, places: SidecarPlaces
   })
   const senders = nodes.filter(({ load }) => load)
   const totalWeight = genesis.validators.reduce((sum, { weight }) => sum + weight, 0)
-  // Each node is asked for every block, because any may be the leader.
+  // If a leader makes the blocks, any node may be that leader, so each is asked for a block in every interval.
+  // Otherwise each is asked in proportion to its weight: with a quarter of the weight, once in four intervals on
+  // average.
   const isRegular = expanded.promises.blocks === 'leader'
   const seeds = seedNodesOf(expanded)
   // The addresses of pods change, so both nodes of a pair dial (clients/sidecar/network/pod-addresses.ts).
   const inPod = inPods && direct ? { seeds, late: [...late] } : undefined
   const isMesh = inPods && !direct && needsMesh(expanded)
+  // Returns the address at which all other clients dial this one, or undefined if each has its own relay to it.
   const commonAddress = (name: string): ClientMember['address'] => {
     if (!direct && !isMesh) return seeds.length > 0 ? discoveryAddress(name) : undefined
     const { host, clientHost } = addressOf(name)

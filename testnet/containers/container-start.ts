@@ -30,6 +30,7 @@ interface ContainerFacts {
 export function containerStart({ args, ownEnv, env, user = '', hasTracer }: ContainerFacts) {
   const emptied = Object.keys(env).flatMap(name => (DISTURBING.test(name) ? [[name, '']] : []))
   const changed: Record<string, string> = { ...Object.fromEntries(emptied), ...ownEnv }
+  // The container passes on the original values in one variable, so that the client can get them back.
   const before = Object.fromEntries(
     [...Object.keys(changed), IMAGE_ENV_VARIABLE].map(name => [name, env[name] ?? null]),
   )

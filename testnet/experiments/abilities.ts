@@ -42,7 +42,8 @@ const unmet: Readonly<Record<Prerequisite, ((spec: Spec, site: Site) => Lack | f
   client: spec => !runsClients(spec) && noClient,
   kernel: optedOut,
   agents: optedOut,
-  // Processes and pods get relays too where their machines allow nothing else.
+  // Only for containers does the file show that there are no relays. For processes and pods, that depends on whether
+  // their machines allow direct connections.
   relays: (spec, site) =>
     site === 'image' &&
     runsClients(spec) &&
@@ -118,8 +119,8 @@ export function chosenWorld({ cluster, simulated }: Partial<Record<'cluster' | '
 }
 
 /**
- * Returns what the liveness probe of an attached pod rules out. A kill of such a pod is a freeze until its end
- * (ADR 28).
+ * Returns the lack of `kill` and `pause` beyond the time after which the liveness probe of an attached pod would
+ * restart it. A kill counts too, because Trellis freezes such a pod until the fault ends (ADR 28).
  */
 export function lacksOfProbe(node: string, { maxSeconds, gapSeconds }: FreezeLimit): Lacks {
   const raise = "raise the probe's `failureThreshold`"

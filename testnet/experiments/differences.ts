@@ -29,8 +29,8 @@ const names: Readonly<Record<NodeDifference, string>> = { timeZone: 'time zone',
 const TIME_ZONES = ['Etc/GMT+12', 'Pacific/Chatham']
 
 /**
- * The tracer keeps the programs that it starts on one core. An execution client is not among them, so Go is
- * limited too.
+ * The first variable makes the tracer keep the programs that it starts on one core. The tracer does not start an
+ * execution client, so GOMAXPROCS limits Go programs too.
  */
 const ONE_CORE_VARIABLES = { TRELLIS_ONE_CORE: '1', GOMAXPROCS: '1' }
 const ONE_CORE: Difference = { kind: 'cores', value: '1', client: { env: ONE_CORE_VARIABLES } }

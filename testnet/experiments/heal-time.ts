@@ -30,7 +30,7 @@ const UNDECIDED_EPOCHS = 4
  * chance or timeouts may delay that block for so long.
  */
 const HEAL_BLOCKS = 20
-/** The measured length of a fault is rounded up by about this factor at most, so that a day has some fifty steps. */
+/** Each length in `possibleLengths` is about this many times the one before, so that a day has some fifty steps. */
 const LENGTH_STEP = 1.2
 
 /**
@@ -60,7 +60,7 @@ export function experimentOn(document: ChaosExperiment, testnet: Testnet): Exper
   }
 }
 
-/** Returns the experiment as it goes if each fault that ends when it is done takes this long. */
+/** Returns the experiment as it would be if each fault of open length took this long, or its `duration` if less. */
 const endingAfter = (values: Experiment, lastsMs: number): Experiment => ({
   ...values,
   faults: values.faults.map(fault =>

@@ -25,6 +25,8 @@ export function withImpliedUpgrades(experiment: Experiment, testnet: Testnet): E
     groups.some(
       ({ name, sync }) => sync !== 'snapshot' && facts.nodes.some(it => it.name === node && it.group === name),
     )
+  // The second case applies to a wipe that is not repeated, and whose targets are known before the run. They must all
+  // run the next release by then, and sync from the first block.
   const wipes = all.filter(
     wipe =>
       wipe.traits.loses === 'chain' &&

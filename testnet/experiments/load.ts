@@ -14,8 +14,8 @@ import { describeApi, executionSpecs } from '../../clients/families/specs.ts'
 import type { ExpandedTestnet, NodeSpec } from '../spec.ts'
 
 /**
- * Each of these limits gives a rate of transactions, and the default rate is the lowest of them.
- * Every node handles every transaction, so a large testnet gets fewer.
+ * Each of these limits gives a rate of transactions, and the default rate is the lowest of them. Every node handles
+ * every transaction, so `perSecondAtAllNodes` is divided by the number of nodes.
  */
 const MODEST = { perSecond: 5, perBlock: 20, shareOfBlock: 0.25, perSecondAtAllNodes: 50 }
 

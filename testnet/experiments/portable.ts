@@ -31,15 +31,15 @@ import { lacksOf } from './abilities.ts'
 import { plannedFacts, testnetFacts } from './facts.ts'
 
 /**
- * Returns what the nodes promise about their data. Trellis' own node survives its disk (ADR 4), and no other client
- * says so.
+ * Returns what the nodes promise about their data. Only the built-in node promises to recover from failed writes and
+ * damaged files (ADR 4).
  */
 export function storagePromises({ spec }: Testnet, { nodes, genesis }: ExpandedTestnet): StoragePromises {
   if (runsClients(spec))
     return {
       recoversFromFailedWrites: false,
-      // The clients that have a protocol here have checksums in their logs. Of a program that the user describes, that
-      // is unknown.
+      // The clients with a built-in protocol have checksums in their logs, so they detect a half-written entry. For a
+      // program that the user describes, that is unknown.
       repairsTornLogs:
         spec.chain.protocol !== 'exec' &&
         !spec.groups.some(({ client }) => client?.exec?.command ?? client?.exec?.processes),
@@ -77,6 +77,8 @@ export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment
   const { seed, steadyState, limits } = experiment
   const { lostTransactions, observeMs, ...heal } = experiment.heal
   const isOwnChain = !runsClients(testnet.spec)
+  // Limits that count blocks or producers were written for the built-in node, with blocks that are no faster than
+  // `WRITTEN_INTERVAL_MS`. They are dropped on any other chain.
   const isAsWritten = isOwnChain && facts.blockIntervalMs >= WRITTEN_INTERVAL_MS
   const steadyMs = Math.max(steadyState.withinMs, usualSteadyMs(facts))
   // The faults are planned before a run measures the interval, so their limits must hold for the slowest chain that it
@@ -112,6 +114,7 @@ export function whyUnfit(experiment: Experiment, testnet: Testnet): string | und
   const expanded = expand(testnet)
   const facts = testnetFacts(expanded, lacksOf(testnet, 'local'), () => '', 0)
   const faults = compile(experiment, facts.nodes)
+  // An experiment that expects the chain to stay split fits only if two sides can each finalize blocks.
   if (experiment.expect === 'apart')
     return networksDuring(faults, faults, facts).some(network => sidesWithQuorum(network, facts) > 1)
       ? undefined
@@ -125,7 +128,10 @@ export function whyUnfit(experiment: Experiment, testnet: Testnet): string | und
   )
 }
 
-/** Returns who may leave the set of a chain that does not say for how long a validator may be away. */
+/**
+ * Returns which changes of the validator set the heal accepts. If a chain has a changing set and does not say for how
+ * long a validator may be away, any fault may get a validator removed.
+ */
 function allowedLeaves(facts: TestnetFacts, faults: readonly CompiledFault[]): Partial<Experiment['heal']> {
   if (facts.validators !== 'changing' || downtimeRuleOf(facts)) return {}
   // An experiment about changes must notice one that takes out the wrong validator.
@@ -182,12 +188,14 @@ function isPromised({ figure, during, is }: Limit, all: readonly CompiledFault[]
   if (figure !== 'finality') return true
   if (!isFinalByVotes(facts.finality)) return false
   const own = all.filter(({ fault }) => (during === 'faults' && !fault.isImplied) || during === writtenName(fault))
+  // A limit that names no fault is checked against the network as it is after all faults.
   const networks =
     own.length > 0
       ? networksDuring(own, all, facts)
       : [plannedConnectivity(facts.nodes, all).at(Number.MAX_SAFE_INTEGER)]
   if (is === 'stalls') return networks.every(network => sidesWithQuorum(network, facts) === 0)
-  // A slow node, or one with a wrong clock, may or may not vote.
+  // Finality is promised if the faults last long enough to finalize a block, and some side always has a quorum. A slow
+  // node, or one with a wrong clock, may not vote, so it is not counted.
   const doubtful = new Set(own.flatMap(({ traits, targets }) => (traits.impairs ? targets : [])))
   const lengthMs = own.length > 0 ? endOf(own) - Math.min(...own.map(({ fault }) => fault.atMs)) : Infinity
   return (

@@ -38,7 +38,7 @@ export function chainPromises({ spec }: Pick<Testnet, 'spec'>): ChainPromises {
     // A snap sync of geth downloads all blocks too.
     !spec.chain.execution && spec.groups.some(mayLackOldBlocks) && { prunes: true },
     spec.chain.calendar?.[RETAINED_BLOCKS] && { prunes: true },
-    // Somebody else has configured these nodes, and decides which of them mine.
+    // Somebody else has configured these nodes, so they may prune, and Trellis does not know which of them mine.
     hasListedNodes(spec) && { prunes: true, ...(defaultPromises(spec).blocks === 'lottery' && { blocks: 'unknown' }) },
     spec.chain.promises,
   )
@@ -69,7 +69,10 @@ function asText(value: unknown, path?: string): string {
     .join('\n')
 }
 
-/** Returns what follows from `produce`, and what a standard API cannot assume of any client. */
+/**
+ * Returns the promises that follow from `produce`, and those that the standard API weakens because not every client of
+ * that API keeps them.
+ */
 function impliedBy({ api, produce }: ExecSettings = {}): Partial<ChainPromises> {
   const { standard, startingBlocks } = apiSettingsOf(api)
   const isMarked = startingBlocks && /\{mark\}|\$mark\b/.test(JSON.stringify(produce ?? ''))

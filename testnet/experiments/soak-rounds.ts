@@ -120,11 +120,11 @@ function roundOf(subject: SoakSubject, state: SoakState, draft: RoundDraft, left
   const { soak: _, portable: __, duration: ___, ...spec } = experiment.spec
   const { faults, syncMs } = draft
   const roundMs = soakRoundMs(plannedMs, testnet)
-  // The last round takes the rest, unless that is enough for two.
+  // The last round takes all the remaining time, as soon as that is less than one and a half rounds.
   const wantedMs = leftMs > 0 && leftMs < 1.5 * roundMs ? leftMs : roundMs
   const usualHealMs = (): number =>
     experimentOn(roundOf(subject, state, { faults }, leftMs), subject.testnet).heal.withinMs
-  // Such a chain does not say for how long a validator may be away.
+  // On a chain with a changing set, a fault may get the spare node removed from the set, if it is a validator.
   const mayLeave = testnet.validators === 'changing' && faults.length > 0 && writtenWeightOf(state) > 0
   const heal = {
     ...spec.heal,

@@ -16,8 +16,8 @@ export const peerPortsOf = ({ client }: GroupClient): number[] =>
   ['p2p', ...(client.udp ?? []), ...(client.peerPorts ?? [])].flatMap(name => client.ports[name as 'p2p'] ?? [])
 
 /**
- * Returns whether a client can listen for peers at the address of its pod, and for all else on loopback. A file has
- * only `{host}` for both.
+ * Returns whether a client can listen for peers at the address of its pod, and for all else on loopback. It cannot if
+ * its settings use `{host}`, because that one placeholder stands for both addresses.
  */
 export const keepsApiOnLoopback = ({ client, settings }: GroupClient): boolean =>
   client.takesPeerHost === true && !placeholdersIn(settings).includes('host')

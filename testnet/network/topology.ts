@@ -7,10 +7,10 @@ import { required } from '../../foundation/required.ts'
 export type StaticShape = 'full' | 'ring' | 'star' | 'random'
 
 /**
- * Returns the peers of each node by its name. If A has B as a peer, B also has A. The hub of a star is the first name.
- * `random` with degree d is the union of d/2 random rings, so that it is connected and an expander (Law and Siu,
- * INFOCOM 2003), with more edges until every node has at least d peers; d must be below the number of names. `joinsAt`
- * says when each node starts. At any time, the nodes that have started so far form a connected network.
+ * Returns the peers of each node by its name. If A has B as a peer, B also has A. The hub of a star is the node that
+ * starts first. `random` with degree d is the union of d/2 random rings, so that it is connected and an expander (Law
+ * and Siu, INFOCOM 2003), with more edges until every node has at least d peers; d must be below the number of names.
+ * `joinsAt` says when each node starts. At any time, the nodes that have started so far form a connected network.
  */
 export function peerings(
   shape: StaticShape,
@@ -57,7 +57,7 @@ export function peerings(
       }
     }
   }
-  // In the order of the names, not of joining.
+  // Each list of peers is sorted in the order of `names`.
   const order = new Map(names.map((name, index) => [name, index]))
   const inOrder = (a: string, b: string) => (order.get(a) ?? 0) - (order.get(b) ?? 0)
   return new Map(names.map(name => [name, [...(peers.get(name) ?? [])].sort(inOrder)]))

@@ -28,7 +28,7 @@ const destinationsOf = (used: readonly UsedProcess[]) =>
     ),
   )
 
-/** Returns the ports that the relays have unless they must move. */
+/** Returns the usual port of each relay, by the address to which it connects. */
 export const relayPorts = (used: readonly UsedProcess[]): Record<string, number> =>
   Object.fromEntries([...destinationsOf(used).keys()].map((name, index) => [name, FIRST_PORT + index]))
 
@@ -45,6 +45,7 @@ export function behindRelays(used: readonly UsedProcess[], relays: readonly Test
     const destination = textOf(destinationOf(url))
     const relay = relays.find(({ to }) => textOf(to) === destination)
     const { at } = required(relay, 'the relay to', destination)
+    // This replaces only the host and the port, and keeps the scheme, the credentials and the path.
     return url.replace(/(?<=^\w+:\/\/(?:[^/]*@)?)[^/@?]+(?=[/?]|$)/, textOf(at))
   }
   return used.map(each => ({

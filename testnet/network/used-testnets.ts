@@ -94,7 +94,7 @@ function withVariables<Program extends { env?: object | undefined }>(
 const variablesOfAll = (used: readonly UsedProcess[], names: readonly ForeignName[]): Record<string, string> =>
   Object.assign({}, ...names.map(({ testnet }) => variablesOfOther(testnet, variablesAt(used, names, testnet))))
 
-/** Returns the variables of one testnet. The first of its names gives the URLs without a node in their names. */
+/** Returns the variables of one testnet. Those that name no node, such as RPC_URL, point to the first used node. */
 function variablesAt(used: readonly UsedProcess[], names: readonly ForeignName[], testnet: string) {
   const own = names
     .filter(each => each.testnet === testnet)

@@ -70,16 +70,19 @@ export interface NamedConditionState extends ConditionState {
 
 /** A checkpoint is finalized by the one after it, and votes for that take a while: three intervals are healthy. */
 const FINALITY_CHECKPOINTS = 3
-/** Finality that kept up may fall behind this much further before it counts as lagging. */
+/** Once `Finalizing` holds, it ends only at this multiple of the allowed lag, so that it does not flap. */
 const LAG_SLACK = 4 / 3
-/** A chain without a new block for so long stands still. A lottery has long waits: 20 mean intervals are 1 in 5e8. */
+/**
+ * A chain stands still if it has no new block for `STILL_BLOCKS` intervals, and for at least `STILL_MS`. With random
+ * block times, a sound chain waits 20 mean intervals for only one block in 500 million.
+ */
 const STILL_BLOCKS = 20
 const STILL_MS = 30_000
 /**
  * If the block interval is not known, a chain stands still after this time. A slower chain must declare its interval.
  */
 const UNKNOWN_STILL_MS = 300_000
-/** Clocks of healthy machines differ by less. The age of a head from further in the future is not known. */
+/** The clocks of healthy machines differ by less. A head whose time is further in the future has no known age. */
 const CLOCK_TOLERANCE_MS = 5_000
 
 /**
@@ -228,7 +231,8 @@ function whyAlone(alone: readonly StatusExcerpt[], present: readonly StatusExcer
   if (other) return `; the genesis of ${other.name} differs from that of ${usual.name}`
   const failed = alone.find(({ dialFailure }) => dialFailure !== undefined)
   if (failed) return `; ${failed.name} cannot connect: ${failed.dialFailure}`
-  // Without a list from the client, its peers are the connections that are open at that moment.
+  // If a client does not list its peers, Trellis counts its open connections. A client that connects only for each
+  // message then seems alone, although it gets blocks.
   const getsBlocks = (one: StatusExcerpt): boolean =>
     one.head.height > 0 && present.some(({ name, head }) => name !== one.name && head.hash === one.head.hash)
   return alone.some(one => one.stack === 'exec' && getsBlocks(one))

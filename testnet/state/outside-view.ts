@@ -68,7 +68,8 @@ export function testnetSamples(seen: SeenTestnet): GaugeSample[] {
   const highest = -least(heights.map(({ head }) => -head))
   const branchSamples = (branches: NonNullable<typeof heads>): GaugeSample[] => {
     const branchOf = branchByNode(branches)
-    // A side that halts makes no branch, and would otherwise raise no alert.
+    // If one side of a partition halts, it only falls behind, and no second branch appears. Heads that are far apart
+    // therefore count as two groups, so that the alert still fires.
     const fewest = highest - lowest >= FAR_APART_BLOCKS ? 2 : 0
     return [
       sample('trellis_testnet_head_groups', Math.max(fewest, chainsOf(branches).length)),

@@ -22,7 +22,7 @@ interface Mismatch {
   readonly expected: readonly Value[]
   /** The newest block before the range after which the key had the value that was read. */
   readonly heldAt: number | undefined
-  /** The reads that have shown the value from which the replay starts. */
+  /** The *replay* computes the right values from the blocks. These reads have shown the value from which it starts. */
   readonly openings: readonly Read[]
   /** The ids of the transactions that led to the expected values. */
   readonly writers: readonly string[]
@@ -62,7 +62,10 @@ export function wrongRead(history: RunHistory, read: Read, mismatch: Mismatch): 
 
 const HIDDEN_FEES = 'if senders pay more than their receipts show, set `promises.receiptsShowFees: false`'
 
-/** Returns by how much an amount differs from the nearest right one, and which fee or transfer has that size. */
+/**
+ * Returns by how much an amount differs from the nearest right one, and which fee or transfer has that size.
+ * `mayBeHiddenFee` is true if the account has paid for a transaction, and lacks an amount that nothing explains.
+ */
 function findDifference(history: RunHistory, { key, height }: Read, { range, seen, expected }: Mismatch) {
   if (typeof seen !== 'bigint') return undefined
   const differences = expected.flatMap(value => (typeof value === 'bigint' ? seen - value : []))
@@ -79,7 +82,7 @@ function findDifference(history: RunHistory, { key, height }: Read, { range, see
 
 /**
  * Returns a name for each amount that the transactions up to a height have moved for a key. If several moved the same
- * amount, the newest gives the name.
+ * amount, the newest gives the name. `hasPaid` is true if any of them changed the key without raising it.
  */
 function amountsOf(history: RunHistory, key: string, height: number) {
   const names = new Map<bigint, string>()
@@ -90,6 +93,7 @@ function amountsOf(history: RunHistory, key: string, height: number) {
       if (sum === undefined) continue
       const place = `${shortHash(id)} in block ${block.height}`
       hasPaid ||= sum <= 0n
+      // A sender that lost 105 with a fee of 5 gives three names: the amount 100, the change 105 and the fee 5.
       if (sum < 0n && fee) names.set(-sum - BigInt(fee), `the amount of ${place}`)
       names.set(magnitude(sum), `the change by ${place}`)
       if (sum < 0n && fee) names.set(BigInt(fee), `the fee of ${place}`)

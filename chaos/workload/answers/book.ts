@@ -16,7 +16,10 @@ const EXAMPLES = { each: 2, chars: 8 * 1_024 * 1_024 }
 type Giver = Pick<GivenAnswer, 'node' | 'build' | 'at'>
 
 export class AnswerBook {
-  /** For each subject, these two maps hold the first answer of each build to each kind of request. */
+  /**
+   * For each subject, these two maps hold the first answer of each *build* (version of the client) to each kind of
+   * request. `#earliest` is filled first and never emptied. `#latest` takes the rest, and drops its oldest subjects.
+   */
   readonly #earliest = new Map<string, GivenAnswer[]>()
   readonly #latest = new Map<string, GivenAnswer[]>()
   readonly #chars = { earliest: 0, latest: 0, allowed: 0, wrong: 0 }
@@ -37,10 +40,12 @@ export class AnswerBook {
       const failed = comparisons.find(({ wrong }) => wrong.length > 0)
       if (failed) differed++
       else if (earlier.length > 0) agreed++
+      // The example is a wrong difference if there is one. Otherwise it is an allowed difference from another build.
       const telling = failed ?? comparisons.find(({ first }) => first.build !== giver.build && first.kind === kind)
       if (!telling) continue
       const fields = (failed?.wrong ?? telling.found).map(fieldOf)
-      // The judge may dismiss a difference that names no block, so those must not use up the examples of the others.
+      // Examples are counted for each field. Subjects without a block hash are counted apart, because the judge may
+      // dismiss their differences, and the record would then have no example of a real one.
       const sorts = fields.map(field => `${subject.block === undefined} ${field}`)
       if (this.#takesExample(telling.first, second, sorts, failed ? 'wrong' : 'allowed'))
         differences.push({ ...subject, first: telling.first, second })

@@ -45,6 +45,7 @@ export interface SettledChain {
 export class SurveyPlan {
   /** Maps each height to the hash that it had when the node was asked about it. */
   readonly #asked = new Map<number, string>()
+  /** Maps the height of each block with a failed question to the number of calls since that failure. */
   readonly #retries = new Map<number, number>()
   /** For each build and kind of question, this has the greatest depth at which the present process has answered it. */
   readonly #deepest = new Map<string, number>()
@@ -80,6 +81,7 @@ export class SurveyPlan {
    */
   next({ now, settled, startedAt }: SettledChain, scope: SurveyScope) {
     const { stride, fromHeight, heights, isHealing, rng } = scope
+    // A block is settled if the node had it at the earlier time, still has it, and has another block on top of it.
     const isSettled = (height: number): boolean => {
       const [then, present] = [settled, now].map(chain => hashAt(chain, height))
       // Below the blocks that a chain lists, it is taken to be unchanged.
@@ -89,11 +91,14 @@ export class SurveyPlan {
     for (const [depth, hash] of settled.recent.entries()) {
       const height = heightAtDepth(settled, depth)
       if (height < fromHeight || fresh.size === NEW_BLOCKS) break
+      // The first block at or above each multiple of `stride` is chosen. This also works if heights have gaps.
       const isChosen = Math.floor(height / stride) > Math.floor(heightAtDepth(settled, depth + 1) / stride)
       if (isChosen && isSettled(height) && this.#asked.get(height) !== hash) fresh.set(height, hash)
     }
     const older = heights.filter(isSettled)
     const again = [...this.#retries.keys()]
+    // Besides the retries, a new process is asked about the first, the newest and some random blocks. After the faults,
+    // the rest of its review follows. Otherwise a random old block comes up now and then.
     if (this.#startedAt !== startedAt) {
       const newest = [...this.#asked.keys()].sort((a, b) => b - a).slice(0, AFTER_RESTART)
       again.push(...older.slice(0, 1), ...newest, ...sample(older, AFTER_RESTART, rng))
@@ -126,12 +131,14 @@ export class SurveyPlan {
       else this.#retries.delete(height)
     return blocks.flatMap(({ height, questions }) => {
       const depth = blocksAbove(chain.now, height)
+      // An error is worth a retry only if a node must keep this answer, and a node of this build has given such a one.
       const hasFailed = questions.some(
         ({ kind, isKept, error }) => error && isKept && this.#offered.has(`${build} ${kind}`),
       )
       if (!hasFailed) this.#retries.delete(height)
       else if (!retried.has(height) && this.#retries.size < RETRIED_BLOCKS) this.#retries.set(height, 0)
       const tries = questions.map(question => ({ ...question, height, depth, isRepeated: !fresh.has(height) }))
+      // The answers that end the retries of a block are recorded too, to show that its error did not last.
       return tries.filter(
         each =>
           this.#isWorthRecording(`${build} ${each.kind}`, each) || (retried.has(height) && !hasFailed && !each.error),

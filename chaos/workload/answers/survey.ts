@@ -15,7 +15,7 @@ import { reasonOf } from '../../target/reason.ts'
 import { AnswerBook } from './book.ts'
 import { type SettledChain, SurveyPlan, type SurveyScope } from './plan.ts'
 
-/** Two calls to one node are at least `least` apart, and `perNode` for each node of the testnet. */
+/** Two calls to one node are at least `least` apart, and at least `perNode` times the number of nodes. */
 const CALL_MS = { least: 1_000, perNode: 100 }
 /** Each call asks about this many new blocks on average. On a faster chain, the survey takes a sample of the blocks. */
 const BLOCKS_PER_CALL = 2
@@ -30,6 +30,7 @@ const COLLECTED_CHARS = 4 * 1_024 * 1_024
 const EARLIER_BLOCKS = 8
 /** This many heights are kept for repeated questions. Half of them are the first heights of the run. */
 const MAX_HEIGHTS = 128
+/** After the end of the survey, the calls that are still open and the last call get this much time. */
 const LAST_CALL_MS = 2_000
 
 export interface AnswerSurveyParts {
@@ -66,7 +67,8 @@ export class AnswerSurvey {
   async run(signal: AbortSignal): Promise<void> {
     const { record, wallet } = this.#parts
     const offered = new Set<string>()
-    // A process that has just started may fail for as long as any recovery may take (lasting-errors.ts).
+    // A process that has just started may give errors for a while. So a failed question is repeated for `heal.within`
+    // plus `indexWithin`, which lets the judge tell whether the error lasts (lasting-errors.ts).
     const retryCalls = Math.ceil((record.experiment.heal.withinMs + indexWithinMs(record.testnet)) / this.#everyMs)
     const surveys = record.testnet.nodes.map(({ name }) => {
       const ask = wallet(name)?.survey

@@ -78,6 +78,8 @@ export class DisagreementInquiry {
       asked = [...new Set(executions.map(({ node }) => node))]
       if (found) append({ kind: 'facts', facts: { disagreement: { ...found, at, isFirst: height === 1 } } })
       else {
+        // No difference shows at this height. The block above is then the first with a difference, but only if a node
+        // of each side has answered here.
         const later = record.disagreement
         if (later?.height === height + 1 && later.sides.every(side => side.nodes.some(node => asked.includes(node))))
           append({ kind: 'facts', facts: { disagreement: { ...later, isFirst: true } } })

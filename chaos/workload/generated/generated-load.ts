@@ -37,8 +37,9 @@ const STEP_MS = 250
 /** No new drafts are taken while this many wait. */
 const MAX_WAITING = 200
 /**
- * A draft that has waited for this many blocks is given up, so it keeps waiting while the chain stands still. A written
- * draft also keeps waiting while others are carried out, because it may be the last of a long sequence.
+ * A draft that has waited for this many blocks is given up. The wait is counted in blocks, so that a halt of the chain
+ * does not use it up. For a draft from a written list, the count restarts whenever any draft is carried out, because it
+ * may be the last of a long sequence.
  */
 const PATIENCE_BLOCKS = 20
 /** One call sends at most this many filler transactions. */
@@ -61,8 +62,9 @@ export interface GeneratedLoadParts {
   readonly nodes: () => readonly GeneratingNode[]
   /** Counts transactions against the limit of the file. */
   readonly desk: Pick<OrderDesk, 'chargeGenerated' | 'roomForGenerated'>
-  /** Returns the number by which the shapes in force multiply every rate now. */
+  /** Returns the factor on every rate now. A fault sets it with its *shape*, which is how its load varies over time. */
   readonly rateFactor: () => number
+  /** Returns whether a shape demands that nothing is sent now. */
   readonly isSilent: () => boolean
   readonly append: (entry: JournalEntry) => void
   readonly now: () => number
@@ -97,7 +99,7 @@ export class GeneratedLoad {
   readonly #nodeOfAccount = new Map<Draft['from'], string>()
   readonly #recorded = { drafts: 0, chars: 0, fillings: 0 }
   #turn = 0
-  /** A draft was last carried out at this height. */
+  /** A draft was last *carried out* at this height, which means that it was signed, asked or found impossible. */
   #advancedAt = 0
   #nextLabel: number
   #isPrepared = true
@@ -179,7 +181,7 @@ export class GeneratedLoad {
 
   /**
    * Lets the generator send *filler*, which are transactions that only fill blocks or the mempool, if a fault's shape
-   * asks for that. A full mempool includes full blocks.
+   * asks for that. If both are asked for, it fills the mempool, which fills the blocks too.
    */
   async #sendFiller(): Promise<void> {
     const { node, nodes, generator, desk, append, now, isSilent } = this.#parts
@@ -188,6 +190,7 @@ export class GeneratedLoad {
     if (!this.#isPrepared || !nodes().some(({ name }) => name === node)) return
     if (this.#recorded.fillings + orders.length > MAX_RECORDED_FILLINGS)
       return this.#stop('the journal had no room for more filler')
+    // Charging 0 only asks whether the limit is reached.
     const whySpent = desk.chargeGenerated(0)
     if (whySpent !== undefined) return this.#stop(whySpent)
     const target = orders.some(({ shape }) => fillTargetOf(shape) === 'mempool') ? 'mempool' : 'blocks'
@@ -252,7 +255,8 @@ export class GeneratedLoad {
       .filter(({ supply }) => !heldUp.has(supply) && this.#findReceivers(supply).length > 0)
       .slice(0, MAX_CALL_DRAFTS)
     if (due.length === 0) return []
-    // If the answer is lost, the generator must take back what it has signed.
+    // These drafts count as refused until the call returns. If it throws, the next `#readOutcomes` reports them, and
+    // the generator takes back the sequence numbers that it may have used for them.
     this.#refused = due.map(({ draft }) => ({ label: draft.label, reason: 'it was not sent' }))
     const steps = await this.#parts.generator.carryOut(due.map(({ draft }) => draft))
     this.#refused = []

@@ -62,6 +62,7 @@ export class GeneratorOpening {
     this.#absentSteps = 0
     const { name, wallet, terms } = node
     const generator = wallet.generator?.(run)
+    // The last of the workload's accounts funds those of the generator.
     const funder = Math.max(0, terms.accounts - 1)
     const prepare = async (): Promise<GeneratorPreparation> => {
       if (!generator) return { state: 'unable', reason: 'Trellis has no generator for it' }

@@ -46,8 +46,8 @@ export class DraftSupply {
    * Returns the next written drafts whose time has come. None is skipped, however late it is.
    *
    * The drafts of one time wait while a draft of the time before is still open, so that they find it executed. They
-   * wait until they are `patienceMs` late. After a stall they still keep half of their written distance, so that the
-   * list catches up without landing in one block.
+   * stop waiting once they are `patienceMs` late, but still keep half of their written distance. So after a stall,
+   * drafts that are written 4 s apart go out 2 s apart, and the list catches up without landing in one block.
    */
   takeWritten(now: number, most: number, { isOpen, patienceMs }: WrittenOrder): Draft[] {
     const { source } = this.order

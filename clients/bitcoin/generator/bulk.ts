@@ -58,7 +58,8 @@ export async function bitcoinFiller(rpc: BitcoinDialect): Promise<Filler> {
     },
   ])
   await chain.step()
-  // The filler begins far from the coins that the drafts take.
+  // The first coin depends on the height, so that a later run begins at unspent coins. The offset keeps it far from the
+  // coins that the generator's drafts take (generator.ts).
   const reserve = new CoinReserve(rpc, chain.height * 32 + SPARE_COINS / 2)
 
   /** Returns the change of the previous payment, and a new coin if that change is missing or too small. */
@@ -74,7 +75,7 @@ export async function bitcoinFiller(rpc: BitcoinDialect): Promise<Filler> {
       return { height: chain.height, next }
     },
     async sign(position, wantsHeavy) {
-      // A node may have the payment of this position, so no other one takes its place.
+      // A node may already have the payment of this position. So it is rebuilt unchanged, whatever `wantsHeavy` says.
       const { inputs, isHeavy } = payments.get(position) ?? { inputs: await inputsAt(position), isHeavy: wantsHeavy }
       const { transaction, change } = makeFiller(inputs, isHeavy)
       dropOldest(payments.set(position, { inputs, isHeavy, change }), MAX_REMEMBERED_PAYMENTS)

@@ -71,6 +71,8 @@ export class PaymentProposer {
   #whyLeftOut(type: string): string | undefined {
     const ownReason = (name: string) =>
       this.#types.find(each => each.name === name)?.whyLeftOut ?? this.#whyRefused(name)
+    // Most sequences also need plain payments and a script without a time lock, so all types are left out without
+    // those.
     const lacksParts = ownReason(PLAIN_TYPE) || plainScripts.every(ownReason)
     const needs = `it needs \`${PLAIN_TYPE}\` and a type of script without a time lock, which the file excludes`
     return ownReason(type) ?? (lacksParts ? needs : undefined)

@@ -23,7 +23,7 @@ export const PLAIN_TYPE = 'payment'
  */
 export const OPENING_VALUE = 500_000
 const MANY = { least: 10, most: 40 }
-/** This is a little above the 25 unconfirmed transactions that Bitcoin Core takes, so that runs also hit that limit. */
+/** This is a little above the chain of 25 unconfirmed transactions that Bitcoin Core takes, so runs hit that limit. */
 const LONGEST_CHAIN = 28
 /** Nodes have long relayed at most this many bytes in an OP_RETURN output. */
 const MAX_DATA_BYTES = 80

@@ -10,12 +10,12 @@ import { SIMNET_GENESIS } from './simnet.ts'
 const GENESIS_SECONDS = 1_401_292_357
 const BITS = 0x207f_ffff
 const VERSION = 0x2000_0000
-/** A coin of a new block can be spent when this many blocks are above it. */
+/** The coins of a block can first be spent in the block that is this much higher. */
 const MATURITY = 100
 
 /**
- * The first block has this many outputs. The workload of a run moves the first RUN_COINS of them, each about 3,900
- * times.
+ * The first block has this many outputs. The workload of a run moves the first RUN_COINS of them. Each is worth the
+ * fees of about 3,900 payments.
  */
 const SMALL_COINS = 8_192
 const SMALL_VALUE = 600_000n

@@ -79,7 +79,7 @@ export const cometbft: GoPreset<'metrics'> = {
     Boolean(settings.command ?? settings.exec?.command ?? settings.exec?.processes) && namesOtherApplication(settings),
   // The built-in applications punish only double signing.
   keepsAbsentValidators: settings => !settings.command && !settings.exec && !namesOtherApplication(settings),
-  // A setup makes keys of its own, which a transaction would have to name.
+  // A transaction that changes the set names a validator by its key. A setup makes keys that Trellis does not know.
   validatorChanges: (settings, hasStateSync) =>
     runsKvstore(settings, hasStateSync) && !settings.exec?.setup && !isOlder(settings.version, 'v0.38.0')
       ? { join: 'another', leave: 'another', weight: 'another' }

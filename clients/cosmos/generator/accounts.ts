@@ -19,15 +19,16 @@ import { type StakeLimits, stakeLimits } from './stake.ts'
 /** The funder gives its balance of each denomination divided by this number. */
 const FUNDING_DIVISOR = 10n
 /**
- * An account gets the reserve divided by this number, and gets that again whenever it has less than a hundredth of it.
+ * An account's *share* is the reserve divided by SHARE_DIVISOR. It gets another share whenever its balance has fallen
+ * to a share divided by POOR_DIVISOR.
  */
 const SHARE_DIVISOR = 200n
 const POOR_DIVISOR = 100n
 const MAX_FUNDED_DENOMS = 8
 const FUNDING_GAS = 10 * TRANSFER_GAS_LIMIT
 /**
- * A funding that is still in no block after this many blocks is sent again. It has the same sequence, unless the first
- * one has failed.
+ * A funding that has not arrived after this many blocks is sent again. If the first one is still pending, both have the
+ * same sequence, so at most one is executed.
  */
 const FUNDING_BLOCKS = 20
 const MAX_FUNDINGS = 3
@@ -216,6 +217,7 @@ export class OwnAccounts {
     ])
     if (sent?.outcome === 'failed') {
       const { reason = '' } = sent
+      // A full mempool and a wrong sequence pass by themselves, and a refused fee is corrected for the next try.
       const mayPass =
         sent.isPoolFull ||
         /sequence mismatch|signature verification/.test(reason) ||

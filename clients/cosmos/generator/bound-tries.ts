@@ -4,8 +4,8 @@ import { RecentMap } from '../../../foundation/bounded-map.ts'
 /** Each numeric field is sent at a bound this many times. */
 const TRIES = 6
 /**
- * Up to this many tries do not count if they were refused for another reason. The limit is needed because a module's
- * errors may never name the field.
+ * A try that was refused for a reason other than the number is made up for by another, up to this many times. The limit
+ * is needed because a module's errors may never name the field.
  */
 const FREE_TRIES = 12
 const MAX_NUMBERS = 5_000

@@ -65,6 +65,7 @@ async function readHeavyShare(application: Application): Promise<{ bytes: number
   }
   const spareGas = Math.max(0, shareOf('max_gas') - TRANSFER_GAS_LIMIT)
   const bytes = Math.floor(Math.min(MAX_PADDING_BYTES, shareOf('max_bytes'), spareGas / gasPerByte))
-  // A proposer counts the gas that a transaction asks for, and not what it uses.
+  // A proposer counts the gas that a transaction asks for, and not what it uses. So if blocks limit gas, a heavy
+  // payment asks for its whole share of that limit. Otherwise it asks for what its bytes cost.
   return { bytes, gas: TRANSFER_GAS_LIMIT + (Number.isFinite(spareGas) ? spareGas : bytes * gasPerByte) }
 }

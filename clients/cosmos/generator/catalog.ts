@@ -132,8 +132,8 @@ export function catalogOf(reflection: Reflection, options: GeneratorOptions, can
   const messages = types.flatMap(({ name, whyLeftOut }) => {
     const message = all.get(name)
     if (!message || whyLeftOut) return []
-    // If the file includes such a message without governance, an account signs it, as a module with its own authorities
-    // expects.
+    // The file may include a message for governance although no proposals are made. An account then signs it directly,
+    // which works in a module that has authorities of its own.
     return [[name, { ...message, needsProposal: message.needsProposal && canPropose }] as const]
   })
   const modules = new Set(all.values().map(({ module }) => module))

@@ -263,7 +263,8 @@ class FieldFiller {
     const fileValues = configuredValues(options, this.#request.call.name, path)
     if (fileValues) return this.#chance.pick(fileValues)
     if (position.isParameter && PINNED.test(field.name)) return model?.value
-    // Only the proposals that the file asks for have messages, because a chain without a quorum might pass any other.
+    // A generated proposal gets no messages of its own, because a chain that demands no quorum might pass it, and
+    // execute them. Only the proposals of proposals.ts have messages, and the file must ask for those.
     if (shape.name.startsWith('cosmos.gov.') && field.name === 'messages') return undefined
     if (position.depth >= MAX_FIELD_DEPTH || this.#fillings.length >= MAX_FILLINGS) return undefined
     if (!field.isRepeated) return this.#fillItem(shape, field, position, model)
@@ -311,8 +312,8 @@ class FieldFiller {
     if (corrected) return this.#decide(path, this.#corrections(corrected), { slot })
     if (correction?.atBound === question) return this.#decide(path, boundsOf(field), { slot })
     if (correction?.newKeys?.includes(question)) return this.#decide(path, [newWord(this.#chance)], { slot })
-    // The keys of an example belong to another subject, and so do the values that its drafts have shown. Neither is
-    // kept.
+    // An id in the example, or a reference to one of its drafts, belongs to another subject, so it is chosen anew. An
+    // enum or a flag is chosen anew half of the time. A correction and the parameters of a module are exempt from both.
     const isId = slot.isKey || this.#parts.knowledge.hasIdsFor(call.module, slot)
     const isForeign = !correction && !position.isParameter && (isId || refersToDraft(model?.value))
     const isVaried = !correction && !position.isParameter && isChoice(slot) && this.#chance.is(0.5)
@@ -390,7 +391,8 @@ class FieldFiller {
       })
     const known = this.#knownSources(slot)
     if (knowledge.hasIdsFor(module, slot)) return [...known, ...inventionsFor(occasion).filter(isNoId)]
-    // A height or a time that an error has named would be different on a new chain, so it is not used.
+    // A height or a time that an error has named would be different when the drafts are replayed on a new chain. So
+    // such a field takes hints only if its name suggests a span.
     const takesHints = !isMoment(slot) || namesSpan(slot.name)
     const hints = knowledge.hints.values(question).filter(hint => takesHints && HINT_FORMS[slot.form]?.test(hint))
     const earlier = this.#fillings.filter(each => each.slot?.form === slot.form && each.question !== question)
@@ -422,10 +424,12 @@ class FieldFiller {
       const pick = () => this.#pickFact(facts, newest)
       // Two keys of one message, such as a source and a destination, seldom name the same object.
       const isUsed = slot.isKey && this.#fillings.some(({ text }) => text === newest.text)
+      // The weights are heuristic. The exponent makes a well-fitting key far more likely than a loosely fitting one.
       const weightAsKey = (isUsed ? 1 : 20) * fit ** 2.5
       const weightAsValue = fit * (slot.form === 'amount' ? 2 : 0.7)
       const weight = slot.isKey ? weightAsKey : weightAsValue
       const isNumber = /^\d+$/.test(newest.actual) && /amount|integer/.test(slot.form)
+      // An amount or a count is also tried with a nearby value. That makes no sense for an id, a height or a time.
       const isCounted = isNumber && !isSerial(slot) && !isSerial(newest) && !isMoment(newest)
       return [
         source(`its ${name}`, weight, () => pick().text),

@@ -5,7 +5,10 @@ import type { DraftValue } from '../../../api/workload/generator.ts'
 
 const CHECKSUM_CHARS = 6
 
-/** Returns what an address has in common with its forms under other prefixes, and its bytes in hex. */
+/**
+ * Returns the texts by which an address can be recognized: its bech32 data without the prefix and the checksum, which
+ * is the same under any prefix, and its bytes in hex.
+ */
 function spellingsOf(address: string): string[] {
   const data = address.slice(address.lastIndexOf('1') + 1, -CHECKSUM_CHARS)
   const decoded = bech32.decodeUnsafe(address)

@@ -68,6 +68,7 @@ export class ImaginaryChain {
   commit(key: string, typeName: string, value: MessageFields): { header: Typed; height: MessageFields; proof: string } {
     const encoded = this.#codec.encode(typeName, value)
     const leafHash = (name: string, bytes: Uint8Array) => sha256(Uint8Array.of(0), Buffer.from(name), bytes)
+    // A proof has two levels: the key in the IBC store, and that store in the root. Each tree has a single leaf.
     const storeRoot = leafHash(key, encoded)
     const proofs = [
       { exist: { key, value: hex(encoded), leaf: LEAF } },
@@ -94,6 +95,7 @@ export class ImaginaryChain {
     const version = { block: BLOCK_PROTOCOL }
     const none = new Uint8Array()
     const validators = wrapped(this.#validatorsHash)
+    // The hash of a block is the Merkle root of the 14 fields of its header, in their order. `none` is an empty one.
     const blockHash = merkleRoot([
       encode('tendermint.version.Consensus', version),
       wrapped(Buffer.from(CHAIN_ID)),

@@ -128,7 +128,10 @@ const denoms = (occasion: Occasion): ValueSource[] => {
 
 const isUnsigned = ({ kind }: ProtoField): boolean => /^(u|fixed)/.test(kind)
 
-/** Returns the greatest numbers of the field's type, and of the narrower types to which a module may convert it. */
+/**
+ * Returns the greatest number of the field's type. For each narrower type to which a module may convert it, the list
+ * also has the greatest number and the one above. A number that is written as a string may have 256 bits.
+ */
 function edgesOf(field: ProtoField): bigint[] {
   const width = Number(/\d+/.exec(field.kind)?.[0] ?? 257) - (isUnsigned(field) ? 0 : 1)
   const limits = [31, 32, 63, 64, 128, 255, 256].filter(bits => bits <= width).map(bits => 2n ** BigInt(bits))
@@ -136,9 +139,9 @@ function edgesOf(field: ProtoField): bigint[] {
 }
 
 /**
- * Returns the sources for zero and for the bounds of a field's type. The greatest value weighs most, because an
- * overflow needs more luck with the other fields than a zero. An amount that is written as a string gets no negative
- * bound, because nearly all modules refuse any negative amount.
+ * Returns the sources for zero and for the bounds of a field's type. The greatest value is drawn most often, because it
+ * overflows only with suitable values in the other fields, while a zero does its harm alone. An amount that is written
+ * as a string gets no negative bound, because nearly all modules refuse any negative amount.
  */
 export function boundsOf(field: ProtoField): ValueSource[] {
   const greatest = edgesOf(field).at(-1) ?? 0n
@@ -279,7 +282,7 @@ const enums = ({ enumNames }: Occasion): ValueSource[] => [
 const flags = (): ValueSource[] => [true, false].map(value => source(String(value), 1, () => value))
 
 const BY_FORM: Record<ValueForm, (occasion: Occasion) => ValueSource[]> = {
-  // The name of a plain string may mislead, as `from` does in a swap.
+  // A string without an annotation only seems to be an address by its name. In a swap, `from` is a denomination.
   account: occasion => [...accounts(occasion), ...(occasion.field.scalar ? [] : scaledBy(0.02, denoms(occasion)))],
   validator: validators,
   denom: denoms,
@@ -297,7 +300,7 @@ const BY_FORM: Record<ValueForm, (occasion: Occasion) => ValueSource[]> = {
 /** Returns all sources of made-up values for a field, including one that leaves the field out. */
 export function inventionsFor(occasion: Occasion): ValueSource[] {
   const { isDeprecated, isRequired, goType } = occasion.field
-  // A pointer to a number means "leave it as it is" when it is absent.
+  // A field with a Go type that is not required is a pointer. Modules often read its absence as "do not change this".
   const usualAbsence = goType && !isRequired ? 0.7 : 0.03
   const absence = isDeprecated ? 20 : usualAbsence
   return [...BY_FORM[occasion.slot.form](occasion), source('nothing', absence, () => undefined)]

@@ -100,8 +100,10 @@ export function isBlamed({ question, slot, list, text = '' }: Filling, error: st
   if (question.endsWith(SIGNER)) return ABOUT_SIGNER.test(error)
   const name = slot?.name ?? list
   if (name === undefined) return false
+  // A value of one or two characters is in almost any error by chance, so it must be one of the error's hints.
   if (slot && (text.length > 2 ? error.includes(text) : hintsIn(error).includes(text))) return true
-  // An error about a malformed address names neither the field nor its value.
+  // An error about a malformed address names neither the field nor its value. It is blamed on each text or account
+  // field whose value is neither a placeholder nor a bech32 address.
   if (/bech32|empty address/.test(error))
     return /^(text|account)$/.test(slot?.form ?? '') && !/^\{|1[a-z0-9]{38}/.test(text)
   const said = splitWords(error)
@@ -168,15 +170,16 @@ export class Knowledge {
   }
 
   /**
-   * Returns whether a transaction has shown an id that suits the slot. A guessed id would then name a different object
-   * in each run.
+   * Returns whether the slot takes a number, and a transaction has shown an id that suits it. Such a slot gets no
+   * guessed ids: a guess such as 3 would name another object when only some of the drafts are replayed.
    */
   hasIdsFor(module: string, slot: ValueSlot): boolean {
     return slot.form === 'integer' && this.#bestIdAffinity(module, slot) >= 0.5
   }
 
   /**
-   * Returns how well a known value suits the slot. An id of another kind may work by chance, but not on a new chain.
+   * Returns how well a known value suits the slot, from 0 to 1. An id gets 0 in an amount, and wherever another kind of
+   * id suits much better. The id of a shop may work by chance as that of an order, but would not in a replay.
    */
   fitOf(module: string, slot: ValueSlot, seen: ValueSlot): number {
     const fit = affinity(slot, seen)
@@ -186,13 +189,14 @@ export class Knowledge {
 
   /**
    * Replaces an id by a reference to the transaction that made its object, such as `{12.order_id}`, and returns any
-   * other text as it is. A guess, a simulation, a later step or an object of another kind may have given the same
-   * number. But they need not do so again on a chain that gets fewer drafts.
+   * other text as it is. The id may have come from a guess, a simulation, a later step, or an object of another kind
+   * with the same number. When `shrink` replays fewer drafts, the object gets another number, and only a reference to
+   * its maker still names it.
    */
   referenceToMaker(module: string, slot: ValueSlot, text: string): string {
     if (!this.hasIdsFor(module, slot)) return text
     const id = this.#referredIds.get(text) ?? (slot.isKey ? text : undefined)
-    // A number in any other slot may be a count, as in `tickets`.
+    // The text is neither a reference nor in a key, so it may be a count, as in `tickets`.
     if (id === undefined) return text
     const least = SAME_KIND_SHARE * this.#bestIdAffinity(module, slot)
     return this.#firstIds.values(`${module} ${id}`).find(first => affinity(slot, first) >= least)?.text ?? text
@@ -217,12 +221,14 @@ export class Knowledge {
     const { undone } = effect
     for (const filling of fillings) this.odds.note(filling, 'succeeded')
     const given = this.givenBy(attempt, effect.filled)
+    // A response or an event often repeats a field of the message. Such an echo is not a new value.
     const isEcho = (value: SlotValue) => given.some(fact => fact.actual === value.text && namesAgree(fact, value))
     const shown = effect.shown.flatMap(value => (isEcho(value) ? [] : (this.#factOf(attempt, value, effect) ?? [])))
     for (const { text, actual } of shown.filter(isSerial)) this.#referredIds.set(text, actual)
     if (undone !== 'asked') this.examples.add(call.name, fields)
     if (undone === undefined) this.#keepKeys(call.module, given, shown)
-    // Heights and times are not shared, because a draft about one object would then depend on another object.
+    // A height or a time stays with its subject, and is not offered to the whole module. Otherwise a draft about one
+    // object would depend on the drafts of another, and `shrink` could not drop those.
     const shared = shown.filter(fact => fact.isKey || !isMoment(fact))
     if (undone === undefined || undone === 'asked') this.#keepValues(call.module, shared)
     return this.subjects.noteDeed({ call, signer, at, subject, given, shown, undone })
@@ -242,7 +248,8 @@ export class Knowledge {
 
     const wanted = this.#view.lists.account.findIndex((each, index) => index !== signer && error.includes(each))
     if (wanted > 0 && ABOUT_SIGNER.test(error)) return { signer: wanted, amounts: new Map() }
-    // The number after a word such as "pool" is an id, and the errors of the bank are about the signer's balance.
+    // Two kinds of errors name no limit of the module: in "pool 7 not found" the number is an id, and "spendable
+    // balance 5stake" is about the signer's funds.
     const numbers = /not found|spendable/.test(error) ? [] : hints.filter(hint => /^\d+$/.test(hint))
     const wrong = amounts(suspects)
     if (numbers.length === 0 || wrong.length === 0) return undefined
@@ -275,12 +282,13 @@ export class Knowledge {
     if (!this.#mayShift(call.module, value)) return literal
     const reference = { ...literal, text: `{${label}.${path}}` }
     if (undone !== 'asked') return reference
+    // The value is from a query. If a transaction has made the object that it identifies, that one is referred to.
     const maker = isKey ? this.subjects.identifiedBy(call.module, literal) : undefined
     const made = maker?.ownKeys.find(key => key.actual === actual)
     if (made) return { ...literal, text: made.text }
     if (this.hasIdsFor(call.module, value)) return undefined
-    // No message is known to make such objects, so the genesis or the end of a block has made them. Their places in a
-    // list may shift too.
+    // No message is known to make such objects, so the genesis or the end of a block has made them. A reference into a
+    // list, such as `pools.2.id`, is not used, because the list may have another order in a replay.
     const isListed = /\.\d+(\.|$)/.test(path)
     if (isListed) return isMoment(value) ? undefined : literal
     return isSerial(value) || isMoment(value) ? reference : literal

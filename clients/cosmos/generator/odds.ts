@@ -46,8 +46,8 @@ export class Odds {
 
   /**
    * Returns the factor for an option's weight: its successes divided by those that an average answer to the question
-   * would have had. So a message that fails for another reason changes nothing. An option that has never worked is
-   * still tried, but less and less often.
+   * would have had in as many tries. So if a message fails whatever this field is, the factor stays 1, unless errors
+   * blame the field. An option that has never worked is still tried, but less and less often.
    */
   factorOf({ question, name }: OddsDecision): number {
     const ofQuestion = this.#tallies.get(question)

@@ -34,19 +34,20 @@ const MAX_GAS = 16 * MESSAGE_GAS
 const MAX_OPEN_PLANS = 5_000
 const MAX_QUEUED_PLANS = 200
 /**
- * A plan that is added to a longer queue would come too late. The next steps of subjects may fill half of this length.
+ * From this length on, the queue is worked off before a new sequence begins, because its plans would come too late. The
+ * next step of a subject is planned only while the queue has less than half of this length.
  */
 const LONG_QUEUE = 40
 /**
- * In this share of the cases a new sequence begins although the queue has steps. So a module in which everything
- * succeeds cannot crowd out the others.
+ * In this share of the cases a new *sequence* (a random message and the steps that follow from it) begins although the
+ * queue has steps. So a module in which everything succeeds cannot crowd out the others.
  */
 const FRESH_SHARE = 0.15
 /** This share of the drafts goes to the chain's own modules, if it has any. */
 const OWN_SHARE = 0.85
 /**
- * In this share of the cases two types are drawn, and the one with fewer successes wins. Otherwise most objects would
- * only be created, and never used.
+ * In this share of the cases two types are drawn. The second wins if it has succeeded before, but less often than the
+ * first. Otherwise most objects would only be created, and never used.
  */
 const SECOND_DRAW_SHARE = 0.8
 /** This share of the successes is repeated immediately, while their subject still takes such messages. */
@@ -122,6 +123,7 @@ const isSend = ({ action }: Plan): boolean => action === undefined
 
 const planOf = (attempt: Attempt): Plan => ({ from: attempt.signer, attempts: [attempt] })
 
+/** Draws one of the signing accounts other than this one. */
 const otherAccount = (chance: Chance, account: number): number =>
   1 + ((account + chance.whole(0, SIGNING_ACCOUNTS - 2)) % SIGNING_ACCOUNTS)
 
@@ -235,8 +237,8 @@ export class MessagePlanner {
     if (error !== undefined) this.#noteMissedBound(plan, error)
     if (!plan.script) return
     const { steps, account, triesLeft } = plan.script
-    // A step may fail because another message has already done its work, so the script goes on. A later step that needs
-    // its values ends the script.
+    // A failed step is repeated until its tries are used up, and a wrong sequence costs no try. The script then goes on
+    // anyway, because another message may have done the step's work. A later step that needs its values ends it.
     const spent = Number(!WRONG_SEQUENCE.test(error ?? ''))
     if (error === undefined || triesLeft < spent) this.#continueScript(steps, account, label)
     else this.#enqueue({ ...plan, script: { steps, account, triesLeft: triesLeft - spent } })
@@ -262,8 +264,8 @@ export class MessagePlanner {
       this.#successes.set(name, (this.#successes.get(name) ?? 0) + 1)
     }
     if (plan.script || plan.settings) return
-    // No next step is planned, because it could undo a number at its bound before the end of a block has worked with
-    // that number.
+    // If the message is repeated on the same subject with a number at its bound, no next step is planned. That step
+    // could overwrite the number before the module's work at the end of a block has computed with it.
     const isProbed = !plan.correction && this.#planAtBound(first, subjects[0]) && subject === first.subject
     if (isProbed || plan.correction?.atBound) return
     if (subject && chance.is(FOLLOWED_SHARE.ofSuccesses)) this.#planNextStep(subject)
@@ -298,8 +300,9 @@ export class MessagePlanner {
   }
 
   /**
-   * Plans to send some of the messages that a simulation has shown to work. The id that the simulation showed lets one
-   * transaction make an object and use it.
+   * Plans to send the messages of a successful simulation: always if their type has yet to succeed in a block, and
+   * otherwise one time in five. In the latter case, if the simulation has made an object, a message that uses the
+   * simulated id is added, so that one transaction makes an object and uses it.
    */
   #planAfterSimulation({ from, attempts }: Plan, subject: Subject | undefined): void {
     const isNews = attempts.some(({ call }) => !this.#types.hasSucceeded(call.name))
@@ -315,6 +318,7 @@ export class MessagePlanner {
    */
   #planNextStep(subject: Subject): void {
     const chance = this.#chance
+    // Most next steps in the standard modules are skipped, which leaves the drafts to the chain's own modules.
     const isSkipped = isStandard(`${subject.module}.`) && chance.is(OWN_SHARE)
     if (isSkipped || !chance.is(youthOf(subject)) || this.#queue.length >= LONG_QUEUE / 2) return
     const type = this.#chooseStep(subject, this.#sendableMessages())
@@ -352,6 +356,7 @@ export class MessagePlanner {
     }
     // The error for a transaction that is refused before its execution has no message index.
     const index = Number(FAILED_MESSAGE.exec(error)?.[1] ?? (attempts.length === 1 ? 0 : -1))
+    // The messages before the failed one have worked, and were rolled back with it.
     const rolledBack = attempts
       .slice(0, Math.max(0, index))
       .map((attempt, position) =>
@@ -363,7 +368,7 @@ export class MessagePlanner {
     if (!failed) return
     if (/unknown query path/.test(error)) this.#queries.delete(failed.call.name)
     const correction = knowledge.noteFailure(failed, withoutIndex(error))
-    // A message may have changed what a node keeps in memory before it failed.
+    // A failed message may have changed what a node keeps in memory, which a next step on the subject can reveal.
     if (failed.subject && !plan.action && this.#chance.is(FOLLOWED_SHARE.ofFailures)) this.#planNextStep(failed.subject)
     const isCorrectable = plan.action !== 'query' && !plan.correction && !plan.script && !plan.settings
     if (!correction || !isCorrectable || !this.#chance.is(CORRECTED_SHARE)) return
@@ -477,7 +482,8 @@ export class MessagePlanner {
     const has = (type: string) => Number(this.#parts.catalog.messages.has(type))
     const works = Number(this.#types.hasSucceeded(first.call.name))
     const other = otherAccount(chance, from)
-    // Objects that end in one block show in which order a module goes through them.
+    // A message that creates an object with a deadline is repeated more often. Its objects then end in one block, which
+    // shows whether all nodes process them in the same order.
     const hasTerm = this.#creators.has(first.call.name) && spanIn(this.#parts.knowledge.givenBy(first)) !== undefined
     const together = (followers: number): Plan => ({
       from,

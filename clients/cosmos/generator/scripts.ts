@@ -35,7 +35,10 @@ export const step = (type: string, fields: Omit<Typed, '@type'>): ScriptStep => 
   messages: [{ '@type': type, ...fields }],
 })
 
-/** Creates a validator without a node, which is jailed for lack of its own stake, returns, and earns a commission. */
+/**
+ * Creates a validator without a node, and gets it jailed by moving its own stake below its minimum. It then stakes
+ * again, is unjailed, earns a commission and changes its key.
+ */
 export function* validatorLife({ chance, view: { denom }, account }: ScriptParts): MessageScript {
   const delegator_address = `{account.${account}}`
   const validator_address = `{operator.${account}}`

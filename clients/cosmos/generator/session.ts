@@ -30,8 +30,8 @@ import type { ChainClock } from './subjects.ts'
 
 const DROPPED_AFTER_BLOCKS = 20
 /**
- * A transaction counts as lost if its account's node does not know it after this many blocks, as happens when a restart
- * empties a mempool.
+ * If a node's refusal shows that it lacks a transaction that was signed at least this many blocks ago, that transaction
+ * counts as lost. This happens when a restart empties a mempool.
  */
 const LOST_AFTER_BLOCKS = 3
 const MAX_BLOCKS_PER_CALL = 20
@@ -136,7 +136,8 @@ export class GeneratorSession {
       if (action === 'query') return await this.#query(draft)
       const state = states.get(from) ?? (await accounts.stateOf(accounts.signerAt(from)))
       states.set(from, state)
-      // If a node refuses a transaction, the next one of that account has the wrong sequence.
+      // If a node refuses a transaction, the next one of that account has the wrong sequence. So a second one is signed
+      // in the same call only if a check shows that the one before it will be accepted.
       const previous = action === 'send' ? unsent.get(from) : undefined
       if (previous && !(await this.#isAcceptable(previous, state)))
         return { kind: 'waiting', reason: 'a node has yet to take the last transaction of its account' }

@@ -36,8 +36,10 @@ function valuesOfEvent({ type, attributes }: ChainEvent): SlotValue[] {
   return (attributes ?? []).flatMap(({ key, value }) => {
     // The values of a typed event are JSON.
     const parsed = value?.startsWith('"') ? tryParseJson(value) : value
+    // Empty values, lists and objects are skipped.
     if (typeof parsed !== 'string' || /^($|[[{])/.test(parsed) || !NAME.test(key) || COMMON_ATTRIBUTES.has(key))
       return []
+    // A value such as `5stake` is a coin, but one that consists only of hex digits, such as `12abc`, is not.
     const [, amount, denom] =
       (/^\d+[a-z][\w/]{2,}$/.test(parsed) && !/^[0-9a-f]+$/.test(parsed) && COIN.exec(parsed)) || []
     if (!amount || !denom) return [valueAt(key, parsed)]

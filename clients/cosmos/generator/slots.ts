@@ -222,14 +222,18 @@ export function affinity(wanted: ValueSlot, seen: ValueSlot): number {
   const seenWords = wordsOfName(seen.name)
   const covered = (own: readonly string[], ...others: (readonly string[])[]): number =>
     own.filter(word => others.some(other => other.includes(word))).length / Math.max(1, own.length)
+  // A key fits an id whose name and context have all its words, as `order` fits the `id` of `MsgCreateOrder`.
   const isNamedByKind =
     (wanted.isKey || (wanted.form === 'integer' && isSerial(seen))) &&
     KEY_WORDS.has(seenWords.at(-1) ?? '') &&
     covered(words, seenWords, seen.context) === 1
+  // The names fit by the share of each one's words that the other has, in its name or its context.
   const sharesWord = words.some(word => seenWords.includes(word))
   const byName = sharesWord ? covered(words, seenWords, seen.context) * covered(seenWords, words, wanted.context) : 0
+  // Values of one form fit a little, whatever their names. But a key needs a key, and other integers need a name.
   const isAlike = wanted.form === seen.form && (wanted.isKey ? seen.isKey : wanted.form !== 'integer')
   const byForm = isAlike ? (FORM_AFFINITY[wanted.form] ?? 0) : 0
+  // Two fields that are both called `id` fit only half if they belong to different kinds of objects.
   const isOtherKind =
     KEY_WORDS.has(wanted.name) && isSerial(wanted) && wanted.name === seen.name && !shareNoun(wanted, seen)
   return isOtherKind ? 0.5 : Math.max(byName ** 1.5, isNamedByKind ? 0.7 : 0, byForm)

@@ -5,10 +5,11 @@ import { USUAL_STAKE } from '../preset/accounts.ts'
 import { asItems, isFields, isTyped, type MessageFields, objectsIn } from './codec.ts'
 
 /**
- * The accounts stop staking at a unit of power divided by this number. The same amount again is left as a margin for
- * transactions that are signed before they notice.
+ * The accounts stop staking when their total reaches a unit of power divided by this number. As much again is left as a
+ * margin for the transactions that are signed before the total is read again.
  */
 const TOTAL_DIVISOR = 20n
+/** One message stakes at most a unit of power divided by this number. */
 const MESSAGE_DIVISOR = 2_000n
 
 interface ValidatorStake {
@@ -32,9 +33,11 @@ export interface StakeLimits {
  * in all.
  */
 export function stakeLimits(validators: readonly ValidatorStake[], staked: bigint): StakeLimits {
-  // The SDK's unit of power is a million tokens. A chain with a larger one has a multiple of it.
+  // The SDK's usual unit of power is a million tokens (USUAL_STAKE). A chain with a larger unit has a multiple of it,
+  // so these limits are safe there too. If a bonded validator has fewer tokens, the unit can be at most that many.
   const unit = validators.reduce((least, { tokens }) => (tokens < least ? tokens : least), USUAL_STAKE)
   const most = unit / TOTAL_DIVISOR
+  // The power must be the same without the generator's stake, and with all that it could add, including the margin.
   const isClose = ({ tokens, own }: ValidatorStake) =>
     (tokens - own) / USUAL_STAKE !== (tokens + 2n * most) / USUAL_STAKE
   const untouchable = validators.filter(isClose).map(({ address }) => address)

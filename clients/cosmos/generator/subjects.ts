@@ -136,6 +136,7 @@ function addFacts({ facts, relevance }: Subject, added: readonly KnownValue[]): 
   relevance.clear()
   for (const fact of added) {
     const name = qualifiedName(fact)
+    // A repeated value is kept only once. An equal amount of another signer stays, so that each signer has its own.
     const others = (facts.get(name) ?? []).filter(
       ({ actual, signer }) => actual !== fact.actual || (fact.form === 'amount' && signer !== fact.signer),
     )
@@ -175,6 +176,8 @@ export function subjectMadeBy({ call, signer, at, given, shown, undone }: Deed, 
 
 /** Returns how well the subject has what the call asks for, from 0 to 1. */
 function relevanceOf({ keys, module }: ChainCall, subject: Subject): number {
+  // A subject of another module counts little. Each key of the call is then matched with the subject's own keys, and at
+  // a lower weight with all that it knows, such as its parent's. The best match counts.
   const nearness = subject.module === module ? 1 : 0.15
   if (keys.length === 0) return nearness ** 2
   const known = factsOf(subject).filter(({ isKey }) => isKey)
@@ -194,8 +197,9 @@ const relevanceTo = (call: ChainCall, subject: Subject): number =>
 export const suits = (call: ChainCall, subject: Subject): boolean => relevanceTo(call, subject) > 0.1
 
 /**
- * Returns the circumstances that may decide whether the call succeeds on this subject. Two are counted for the whole
- * module, which learns them sooner.
+ * Returns the circumstances that may decide whether the call succeeds on this subject: its enums and flags, the last
+ * call that changed it, the roles of the accounts in it, its phase and its last error. The last two entries are counted
+ * for the whole module and not for each call, so that they are learned sooner.
  */
 function circumstancesOf({ name, module }: ChainCall, subject: Subject, now: ChainClock): OddsDecision[] {
   const phase = phaseOf(subject, now)
@@ -281,6 +285,7 @@ export class Subjects {
     if (deed.subject && (deed.subject === subject || call.keys.length === 0))
       this.#noteResult(call, deed.subject, at, 'succeeded')
     if (subject) this.#addStep(subject, deed, isNew)
+    // A query makes no subject. A call without a new key makes one only if it changed the state and was about none.
     if (undone === 'asked' || (!isNew && (subject || undone))) return subject
     const made = subjectMadeBy(deed, subject)
     this.#keep(made)
@@ -290,7 +295,8 @@ export class Subjects {
   /** Returns the subject that the deed was about. It need not be the one from which the call was filled. */
   #subjectOf({ call, signer, subject, given, shown }: Deed): Subject | undefined {
     const showsNewKey = shown.some(fact => fact.isKey && !knows(subject, fact))
-    // Two objects with the same denomination have nothing else in common.
+    // If the call has shown a new key, a denomination does not tie it to a subject: a new order in `stake` has nothing
+    // to do with an older order in `stake`.
     const keys = given.filter(({ isKey, form }) => isKey && !(form === 'denom' && showsNewKey))
     if (keys.length === 0) {
       // A message without keys is about what its signer has in the module.
@@ -313,7 +319,8 @@ export class Subjects {
     if (undone !== 'asked') subject.error = ''
     const span = undone || hasMadeChild ? undefined : spanIn(given)
     if (span !== undefined) subject.term = { ...at, span }
-    // An owner or a key that a simulation has given is not the subject's.
+    // A call that was undone has not changed the subject, so its values, such as a new owner, are not added. Only a
+    // query shows true values, and of those the keys are left out.
     const isUntrue = (fact: KnownValue) => undone !== undefined && (fact.isKey || undone !== 'asked')
     const isAdded = (fact: KnownValue) =>
       !subject.identity.has(qualifiedName(fact)) && !isUntrue(fact) && !(fact.isKey && knows(subject, fact))
