@@ -34,8 +34,8 @@ export const USUAL_LATENESS = 0.1
 /** `promises.respondsWithin`. The query of a sidecar gives up after 3 s, and one such failure must not fail a run. */
 export const RESPONDS_WITHIN_MS = 5_000
 /**
- * A spell is a time in which a node does not do its work. Spells add up within this many times `respondsWithin`, so a
- * node that is away for more than a quarter of the time fails.
+ * A spell is a time in which a node does not do its work. Spells add up within a window of this many times their limit.
+ * With `respondsWithin: 5s`, a node fails if its spells take more than 5 s of any 20 s.
  */
 export const SPELL_WINDOWS = 4
 /**
@@ -53,8 +53,8 @@ export const DEEP_BLOCKS = 5
 /** A validator on a healthy network misses single turns, but not this many in a row. */
 export const MISSED_TURNS = 5
 /**
- * A block is stored with the first two thirds of its signatures. So a validator that signs may be missing from some
- * blocks, but from fewer than this.
+ * A block is stored with the first two thirds of its signatures, so a slow validator may be missing from it although it
+ * has signed. A validator that is usually in time is missing from fewer blocks in a row than this.
  */
 export const UNSIGNED_BLOCKS = 12
 /** A chain that grew by fewer blocks than this may have had no room for a transaction, or no producer that knew it. */
@@ -106,8 +106,8 @@ export const USUAL_PACE = 0.8
 /** The runner observes until the blocks rule out that the chain has only this share of its pace. */
 export const RULED_OUT_PACE = 0.5
 /**
- * In a rotation, a validator's next block is overdue after this many of its turns, because weights do not
- * divide evenly.
+ * Where validators propose in rotation, one with a quarter of the weight has its turn every 4 blocks on average. Its
+ * next block is overdue only after this many times that distance, because unequal weights make the turns uneven.
  */
 export const USUAL_TURNS = 1.5
 /** Under one leader, fewer than this share of the blocks have another producer than their parent. */
@@ -116,15 +116,15 @@ export const SHARED_BLOCKS = 1 / 5
 // Attacks.
 
 /**
- * A delivery that takes more than this many times the median is a stall. A stall before an attack must not excuse late
- * blocks during the attack.
+ * A delivery of a block that takes more than this many times the median is a stall. Stalls before an attack are left
+ * out of the usual delivery time, or they would excuse late blocks during the attack.
  */
 export const STALL_MEDIANS = 10
 
 // Bridges.
 
 /**
- * A relayer may leave a light client alone for two thirds of its trusting period, so the loss of this share can let
- * it expire.
+ * A relayer may wait for two thirds of the trusting period before it updates a light client. So a fault that hinders it
+ * for this share of the period can be enough to let the light client expire.
  */
 export const EXPIRY_SHARE = 1 / 3

@@ -84,6 +84,7 @@ export const healOf = oncePerHistory((history): Heal | undefined => {
   if (!first) return undefined
   const later = rounds.slice(rounds.indexOf(first)).filter(({ views }) => views.length > 0)
   const splits = splitsIn(history, later)
+  // This is the end of the last split that took the total time of recent splits over the limit.
   const relapsedUntil = overruns(splits, limitMs, 'ms').at(-1)?.at(-1)?.to
   const last =
     relapsedUntil === undefined
@@ -105,7 +106,8 @@ function splitsIn(history: RunHistory, rounds: readonly RunRound[]): Spell[] {
   }
   return stretches.flatMap(apart => {
     const time = { from: apart[0]?.at ?? 0, to: apart.at(-1)?.at ?? 0 }
-    // A tie lasts until the next block, however long chance makes that.
+    // A split is ordinary if it is short, or if the chain has hardly grown in it. Two competing blocks stay tied until
+    // the next block comes, and in a lottery that may take long.
     const grown = history.blocksBetween(highestHead(apart[0]), highestHead(apart.at(-1)))
     const ms = time.to - time.from
     const isOrdinary = ms <= SPELL_MS + (history.record.testnet.latencyMs ?? 0) || grown <= MAX_LAG_BLOCKS
@@ -114,8 +116,9 @@ function splitsIn(history: RunHistory, rounds: readonly RunRound[]): Spell[] {
 }
 
 /**
- * Returns the time from which the events show one head until the round `healed`. If they do not show that, it returns
- * the time of that round.
+ * Returns the moment of the heal more exactly than the rounds show it. It starts from the heads in the round before
+ * `healed`, replays the nodes' `head` events, and returns the time since which all nodes had one head. If events may be
+ * missing, or do not lead to one head, it returns the time of `healed`.
  */
 function healMoment(history: RunHistory, healed: RunRound): number {
   const { rounds, events, record } = history
@@ -127,6 +130,7 @@ function healMoment(history: RunHistory, healed: RunRound): number {
   const faultsEnd = faultSpanOf(history).to
   const leastHeight = record.testnet.finality === 'instant' ? heightAt(rounds, faultsEnd) + 1 : 0
   const isHealed = (): boolean => {
+    // With equal times, `isOneHead` allows no further lag for a node that was seen earlier than the others.
     const now = [...views.values()].map(view => ({ ...view, seenAt: 0 }))
     return now.every(({ height }) => height >= leastHeight) && isOneHead({ ...healed, views: now })
   }
@@ -136,13 +140,15 @@ function healMoment(history: RunHistory, healed: RunRound): number {
         views.has(node) && at > required(previous.answeredAt.get(node), 'the answer of node', node) && at <= healed.at,
     )
     .sort((a, b) => a.event.at - b.event.at)
-  // One head in the round before counts only if that was still during the faults: otherwise it was not stable.
+  // The nodes may already have had one head in the previous round. If that round was during the faults, the heal can be
+  // as early as their end. If it was later, `healOf` did not accept it as stable, so it does not count.
   let since = previous.at < faultsEnd && isHealed() ? faultsEnd : undefined
   for (const { node, event } of heads) {
     const chain = chainOf(node, ancestry(history, event, event.height - DEEP_BLOCKS - MAX_LAG_BLOCKS))
     views.set(node, { ...chain, seenAt: event.at })
     since = isHealed() ? (since ?? event.at) : undefined
   }
+  // A node that reverted more than one block had not healed before that reorg.
   const reorgs = events('reorg').filter(({ event }) => event.depth > 1 && isWithin([time], event.at))
   return since === undefined ? healed.at : Math.max(since, faultsEnd, ...reorgs.map(({ event }) => event.at))
 }
@@ -154,8 +160,9 @@ export function usualPeers({ before, stopped }: RunHistory, node: string): numbe
 }
 
 /**
- * Returns the node that answered longest without any peer in this time, although no fault kept its peers away any more.
- * The node must have been alone for at least half of the time. If `nodes` is not empty, only those are considered.
+ * Returns the node that answered longest without any peer in this time, counting only the rounds after the faults. The
+ * node must have been alone for at least half of the time, and usually have peers. If `nodes` is not empty, only those
+ * are considered.
  */
 export function longestWithoutPeers(history: RunHistory, { from, to }: TimeSpan, nodes: readonly string[] = []) {
   const rounds = history.after.filter(({ at }) => at >= from && at <= to)

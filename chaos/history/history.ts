@@ -210,9 +210,9 @@ export function historyUnder(
 }
 
 /**
- * Returns whether the run has no faults, or has waited for them in vain. A chain that halts keeps a fault from
- * beginning, and must not escape the judge that way. A run with an upgrade is excluded: its halt is intended, and if
- * Trellis has not recognized that halt, it looks like any other.
+ * Returns whether the run has no faults, or has waited for them in vain. Such a run is still judged: if a fault waits
+ * for height 50 and the chain halts at 40, the halt must be found although no fault began. That does not apply to a run
+ * with an upgrade, because its intended halt would look like a failure if Trellis has not recognized it.
  */
 const onlyObserves = (record: RunRecord, all: readonly CompiledFault[]): boolean =>
   all.length === 0 || (hasWaitedInVain(record) && !all.some(({ traits }) => traits.halt))
@@ -233,7 +233,8 @@ export function connectivityUnder(
     .filter(({ compiled }) => actsOnLinks(compiled))
     .flatMap(({ compiled, record, from, to, gone }) => [
       { fault: compiled, from, to },
-      // Twins sign and relay before and after their partition too.
+      // A twin is a second node with a validator's key. Twins run from before their partition until after it, so the
+      // fault is added again for that longer time, with an empty `grudge`, which cuts no link.
       ...(compiled.twinNodes
         ? [{ fault: { ...compiled, grudge: new Map() }, from: record.plannedStart, to: gone }]
         : []),
@@ -263,6 +264,7 @@ function windowsOf(record: RunRecord, compiled: RunHistory['compiled'], ended: n
     const isWhole =
       window.injectedAt !== null && (isLasting(fault) || (window.liftedAt !== null && window.endedAt !== null))
     if (!isWhole && !isCutOff(record, window, fault)) return []
+    // A fault that is staggered, or waits for each node's halt, hits its targets in turn and counts from the first.
     const turns = staggerOf(fault) > 0 || fault.fault.when?.halt ? (window.hits ?? []).map(({ at }) => at) : []
     const from = Math.min(window.injectedAt ?? window.plannedStart, ...turns)
     return [{ compiled: fault, record: window, from, to: window.liftedAt ?? ended, gone: window.endedAt ?? ended }]
@@ -271,7 +273,8 @@ function windowsOf(record: RunRecord, compiled: RunHistory['compiled'], ended: n
 
 /**
  * Returns the time from the first fault to the end of the last. A fault that lasts until the end of the run counts
- * until all targets have it. A fault that hit only some targets counts until its planned end.
+ * until all targets have it. A fault that hit only some targets counts until its planned end, or until the phase `heal`
+ * if that is earlier. Without any fault, the result is an empty span at `withoutFaultsAt`, or else null.
  */
 function faultTime(record: RunRecord, windows: readonly Window[], withoutFaultsAt?: number): TimeSpan | null {
   if (windows.length === 0) return withoutFaultsAt === undefined ? null : { from: withoutFaultsAt, to: withoutFaultsAt }
@@ -285,7 +288,7 @@ function faultTime(record: RunRecord, windows: readonly Window[], withoutFaultsA
     // `windowsOf` keeps a fault that was never injected only in a record that is cut off in its faults.
     return required(recorded.injectedAt, 'the injection of fault', recorded.fault)
   })
-  // A restart is confirmed only when the shutdown is over.
+  // A restart is recorded only when the node has shut down, but the node is disturbed from the start of its shutdown.
   const shutdowns = (record.exits ?? []).filter(({ askedBy, tookMs }) => askedBy === 'experiment' && tookMs)
   const planned = Math.min(...windows.map(({ record }) => record.plannedStart))
   const begun = shutdowns.map(exit => shutdownOf(exit).from).filter(at => at >= planned)
@@ -315,8 +318,9 @@ function recoveryAfter(record: RunRecord, launches: readonly LaunchWait[], goneA
 }
 
 /**
- * Returns the number of blocks by which finality advances in one step. If only the clients know their rules, the
- * distance between head and final block before the faults stands for the step.
+ * Returns the number of blocks by which finality advances in one step. If the clients only report their final blocks
+ * and the file promises no distance, the step is estimated as the largest distance between head and final block before
+ * the faults.
  */
 function usualCheckpointBlocks(
   testnet: TestnetFacts,
@@ -331,9 +335,11 @@ function usualCheckpointBlocks(
     )
   const early = rounds.filter(({ at }) => at < injecting)
   const calm = distancesIn(early)
-  // The first step begins at the genesis.
+  // The run may have seen the first block become final. The height of the chain just before that is a distance too,
+  // counted from the genesis.
   const beforeFirst = early[early.findIndex(round => highestFinalized([round]) > 0) - 1]
   if (beforeFirst) calm.push(blocksBetween(0, highestHead(beforeFirst)))
+  // If nothing was final before the faults, the first distance of the whole run is used.
   const [first = 0] = calm.length > 0 ? [] : distancesIn(rounds)
   return calm.reduce((most, distance) => Math.max(most, distance), Math.max(1, first))
 }

@@ -1,5 +1,6 @@
 // Measures lateness: the time that nodes lost because the machine was too busy, and the time in which the runner took
-// no samples. Only lateness can excuse a missed time limit. A *round* is one sample of every node.
+// no samples. The judge uses it to tell a slow chain from a slow machine when a time limit is missed. A *round* is one
+// sample of every node.
 
 import { lateness } from '../../api/observing/observation.ts'
 import { median } from '../../foundation/math/statistics.ts'
@@ -68,7 +69,8 @@ const lostTimes = oncePerHistory(history => {
 })
 
 /**
- * Returns the lost part of a span, placed at its end. Returns nothing if the loss is as small as on a quiet machine.
+ * Returns `lostMs` of a span as a span of its own. The record does not show when the time was lost, so it is placed at
+ * the end. Returns nothing if the loss is as small as on a quiet machine.
  */
 const lostPart = ({ from, to }: TimeSpan, lostMs: number): TimeSpan[] =>
   lostMs > USUAL_LATENESS * Math.min(to - from, SPELL_MS) ? [{ from: Math.max(from, to - lostMs), to }] : []
@@ -88,7 +90,8 @@ export function slowdownOf({ record }: RunHistory, time: TimeSpan, node: string)
   const waitMs = (last?.waitMs ?? 0) - (first?.waitMs ?? 0)
   const cpuMs = (last?.cpuMs ?? 0) - (first?.cpuMs ?? 0)
   const ownShare = first && waitMs > 0 && cpuMs > 0 ? waitMs / (waitMs + cpuMs) : 0
-  // The record has the runner's share in hundredths, so 1 is only rounded.
+  // A share of 0.75 makes work take 4 times as long. The record rounds the runner's share to hundredths, so it may be
+  // 1, and the cap prevents a division by zero.
   return 1 / (1 - Math.min(Math.max(ownShare, runnerShare(record, time)), 0.99))
 }
 
@@ -104,13 +107,16 @@ function lateTimers(history: RunHistory): TimeSpan[] {
   return rounds.flatMap(({ at: to, digests }, index) => {
     // In a soak, the first samples follow the last ones of the run before.
     const from = rounds[index - 1]?.at ?? history.record.previous?.endedAt ?? to
+    // The runner took no samples for so long that the machine itself may have stood still.
     if (to - from > unwatchedMs) return { from, to }
-    // A machine may be so busy that no node can report it.
+    // No node has answered, perhaps because the machine is too busy. The runner's own wait for a CPU is used instead.
     if (digests.size === 0) return lostPart({ from, to }, (to - from) * runnerShare(history.record, { from, to }))
+    // The delay of a node that a fault has slowed says nothing about the machine. It shows for `reportedMs` afterwards.
     const isSlowed = (node: string): boolean =>
       timelineOf(history, node).slowed.some(slowed => slowed.from <= to && to <= slowed.to + reportedMs)
     const lagMs =
       median([...digests].flatMap(([node, { lagMs }]) => (lagMs === undefined || isSlowed(node) ? [] : lagMs))) ?? 0
+    // A timer of 500 ms that fires 1500 ms late has lost three quarters of the time.
     return to > from ? lostPart({ from, to }, ((to - from) * lagMs) / (lagMs + lateness.tickMs)) : []
   })
 }
@@ -124,10 +130,12 @@ function cpuWaits({ record, lastRoundAt }: RunHistory, timeline: NodeTimeline, u
     // The counters of a new process begin at zero.
     const since = now.cpuMs < before.cpuMs || (now.waitMs ?? 0) < (before.waitMs ?? 0) ? { waitMs: 0 } : before
     const waitMs = (now.waitMs ?? 0) - (since.waitMs ?? 0)
+    // A wait that a fault may have caused is not lateness.
     if (partsInside(slowed, time).length > 0) return []
     return lostPart(time, waitMs)
   })
-  // A node reports nothing while it starts. That is all work, so it loses the same share of its time as the runner.
+  // A node reports no waits while it starts. It needs a CPU all that time, so it is assumed to lose the same share of
+  // its time as the runner.
   const starts = stops.flatMap(({ how, from: endedAt, to: from }) => {
     const first = answers.find(({ at, status }) => at > from && status.startedAt > endedAt - POLL_MS)
     if (how === 'pause' || !Number.isFinite(from)) return []

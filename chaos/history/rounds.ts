@@ -65,7 +65,8 @@ export class RoundLog {
 
   /**
    * Returns the block interval for a round in milliseconds, which is usually that of the testnet. A chain with one
-   * leader may make a block for each write, so there a shorter interval counts if all nodes have recently shown it.
+   * leader may make a block for each write, so under load its heads are further apart. There the interval is measured
+   * since a round at least `SPELL_MS` ago, at the slowest node, and counts if it is shorter.
    */
   #intervalUpTo(views: SampleRound['views']): number {
     const { blockIntervalMs, blocks } = this.#testnet

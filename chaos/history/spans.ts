@@ -58,7 +58,11 @@ export interface Spell extends TimeSpan {
   readonly certainMs: number
 }
 
-/** Returns each group of spells that add up to more than the limit within SPELL_WINDOWS times that limit, in order. */
+/**
+ * Finds where spells add up to more than the limit. For each spell, it takes those that began at most `SPELL_WINDOWS`
+ * times the limit before its end, and returns that group if their `part` exceeds the limit together. For example, two
+ * spells of 3 s within 20 s overrun a limit of 5 s.
+ */
 export function overruns<S extends Spell>(spells: readonly S[], limitMs: number, part: 'ms' | 'certainMs'): S[][] {
   return spells
     .map((last, index) =>

@@ -65,6 +65,8 @@ export class AgentClient {
       const body = { until, startsAt, rows: classes ? [{ ...bounded[0], classes }] : bounded }
       return (await this.#call(`experiments/${experiment}`, 'PUT', options, body)) as Report
     }
+    // The rule of a large testnet lists many peers, and many nodes have the same list. So each agent gets the list
+    // once, compressed, and afterwards only its digest.
     const onlyRow = rows.length === 1 ? rows[0] : undefined
     const long = onlyRow && packedClasses.getOrInsertComputed(onlyRow.classes, pack)
     if (!long) return await send()
@@ -73,7 +75,7 @@ export class AgentClient {
     try {
       if (agents.has(url)) return await send({ digest })
     } catch (error) {
-      // The agent was restarted, or has made room for other classes.
+      // A 404 means that the agent no longer has the list, because it has restarted or dropped it. It is sent again.
       if (!(error instanceof NodeRefused && error.status === 404)) throw error
     }
     const report = await send({ digest, packed })

@@ -11,7 +11,10 @@ import { LeaseHistory } from './lease-history.ts'
 
 export interface AgentLinksOptions {
   readonly client: Pick<AgentClient, 'put' | 'report' | 'end'>
-  /** Returns an id of the network that now has the node's rules. A lease in one network says nothing about another. */
+  /**
+   * Returns an id of the place that now has the node's rules, such as the uid of its pod. A new pod starts without
+   * rules, so the leases of the old one no longer count.
+   */
   readonly place: () => string | undefined
   /** This is the uid of the run's experiment. */
   readonly run: string
@@ -22,8 +25,9 @@ export interface AgentLinksOptions {
 }
 
 /**
- * Caches the classes without the peers that have no address. `AgentClient` recognises a renewal by getting the same
- * object again.
+ * Caches the classes of a rule without the peers that have no address. A class is a group of peers whose traffic gets
+ * the same treatment. A renewal must give `AgentClient` the same object again, or it would compress and send the list
+ * again.
  */
 const addressed = new WeakMap<LinkRow['classes'], LinkRow['classes']>()
 

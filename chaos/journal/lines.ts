@@ -99,7 +99,8 @@ export class JournalReader {
     if (this.#options.skipsObservations && OBSERVED.test(text)) return
     if (this.#fold && OF_WORKLOAD.test(text)) {
       this.#workloadChars += text.length
-      // All are dropped, because a part of them could lack the operation that excuses a loss.
+      // All are dropped, also those already read. With only a part of them, the judge could see that a transaction is
+      // missing, but not the operation that excuses it.
       if (this.#workloadChars > (this.#options.maxWorkloadChars ?? Infinity))
         return void Object.assign(this.#fold.record, { operations: [], blockReadings: [] })
     }

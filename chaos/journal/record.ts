@@ -109,7 +109,10 @@ export const digestSchema = z.object({
   reorgs: z.object({ count: z.int().min(0), deepest: z.int().min(0) }),
   /** The node's clock when it answered; a clock fault is not measured without it. */
   clock: millis.optional(),
-  /** The timestamps of a client under a clock fault. They count instead of `clock`, which is that of its sidecar. */
+  /**
+   * The timestamps that a client wrote under a clock fault. Where they exist, the judge uses them instead of `clock`,
+   * which then is only the clock of the sidecar.
+   */
   timestamps: timestampCountsSchema.optional(),
   /** The node's evidence of the jumps of the time. It is absent until the time of the testnet has jumped. */
   jumped: jumpEvidenceSchema.optional(),
@@ -247,14 +250,15 @@ const workloadSchema = z.object({
   payers: z.array(message).max(MAX_PAYERS).optional(),
   /** The kinds of query that any wallet can make. */
   queries: z.array(z.enum(['lookup', 'read', 'events'])).max(3),
-  /** The results of blocks are read from this height on. No lower block had to be, unless a reorg went below it. */
+  /** The results of blocks are read from this height on. Lower blocks are needed only if a reorg went below it. */
   fromHeight: height.optional(),
   /** Transactions that were due and not sent, because no node, account or request was free. */
   skipped: count,
   /** The last reason for which a wallet did not send an order. */
   whyUnsent: message.optional(),
   /**
-   * The accounts that stopped sending, because their last cursor showed no funds or fitted none of their transactions.
+   * The number of accounts that stopped sending, because their last cursor showed no funds or fitted none of their
+   * transactions. A *cursor* is the state from which an account sends next, such as its nonce.
    */
   strandedAccounts: count.optional(),
   /**
@@ -268,7 +272,7 @@ const workloadSchema = z.object({
   stopped: z.object({ at: millis, reason: message }).optional(),
   /** Transactions that were sent but are not among the operations, because the journal has no room for them. */
   unchecked: count,
-  /** The pairs of a node and a transaction in its blocks, and how many of them were looked up. */
+  /** `due` counts the pairs of a node and a transaction in its blocks, and `made` those that were looked up. */
   lookups: z.object({ due: count, made: count }),
 })
 
@@ -406,7 +410,10 @@ const nodeRecordSchema = z.object({
   steady: z.boolean(),
   /** Why the run ended early. */
   aborted: message.nullable(),
-  /** When the runner saw a failure, and so ended the transactions of a stage and called off its other faults. */
+  /**
+   * When the runner saw a failure during a stage with generated transactions. It then ended those early, and called off
+   * the stage's other faults.
+   */
   cutShortAt: millis.optional(),
   /** Where the journal stops, if it has no end. Faults, commands and checks may then be unfinished. */
   cutOffAt: millis.optional(),

@@ -71,6 +71,8 @@ export class SamplePacker {
 
 /** Returns the entry of a list of hashes, without those at its end that an earlier list has in the same order. */
 function chainEntry(hashes: readonly string[], earlier: NumberedChain | undefined): JournalEntry {
+  // If `earlier` is [c, b, a] and `hashes` is [d, c, b], the entry has [d] and refers to the positions 0 and 1. `to` is
+  // the position after the oldest hash in `earlier`, and `shared` counts the equal hashes from there backwards.
   const to = (earlier?.hashes.lastIndexOf(hashes.at(-1) ?? '') ?? -1) + 1
   let shared = 0
   while (shared < to && earlier?.hashes[to - 1 - shared] === hashes.at(-1 - shared)) shared++

@@ -69,10 +69,13 @@ export function planLoad(testnet: LoadedTestnet, lengthMs: number, usualRate = I
   const nodes = namesOf(role => role !== 'light')
   const loaded = namesOf(role => role === 'load')
   const seconds = lengthMs / 1_000
-  // A chain without empty blocks must grow as others do, also on each side of a cut.
+  // A chain without empty blocks grows only by transactions. It gets at least four in each block interval, so that it
+  // keeps its pace, also when a partition divides them among its sides.
   const needed = emptyBlocks ? 0 : 4_000 / blockIntervalMs
   const modest = Math.max(needed, Math.min(load.modestRate, usualRate, MAX_MODEST_TRANSACTIONS / seconds))
   const rate = Math.max(needed, load.rate ?? modest)
+  // One stream is enough unless some nodes have the role `load`, or the rate is too high to check all transactions.
+  // Then a modest stream is always checked, and a bulk stream makes the load, at the `load` nodes if there are any.
   const hasGroup = loaded.size > 0 && loaded.size < nodes.size
   if (!hasGroup && (rate <= modest || rate * seconds <= MAX_CHECKED_TRANSACTIONS))
     return [{ rate, nodes, isBulk: false }]

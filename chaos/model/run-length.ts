@@ -32,7 +32,10 @@ const CERTAIN_CHECKPOINTS = 8
 
 /** The default time limit for an event, in block intervals. */
 const EVENT_BLOCKS = 64
-/** The longest observation, in block intervals. This many blocks show that one of eight equal miners has stopped. */
+/**
+ * A run observes for this many block intervals while a check is undecided. This many blocks show that one of eight
+ * equal miners has stopped.
+ */
 const DOUBTFUL_BLOCKS = 128
 /** The largest value that `heal.observe` may have. */
 export const LONGEST_OBSERVE_MS = 3_600_000
@@ -147,9 +150,10 @@ export function longestWaitMs({ fault }: CompiledFault, all: readonly CompiledFa
     return withinMs ?? Math.min(MAX_FAULT_MS, height * pace.blockIntervalMs * LATE_HEIGHT_FACTOR)
   if (fault.when?.boundary !== undefined) return withinMs ?? boundaryWithinMs(fault.when, pace)
   if (event === undefined) return 0
-  // Other faults may have to cause the event.
+  // The event may be caused by another fault of the stage, as a reorg is by the end of a partition. So the wait is
+  // extended until the faults with fixed times are over, unless this fault already waits for another one to end.
   const timed = after ? [] : all.filter(other => !other.fault.when && other.fault.stage?.number === fault.stage?.number)
-  // A chain may show a requested change only after its epochs.
+  // A chain may apply a requested change of its validators only after some epochs, so the wait for it is longer.
   const changes = all.filter(({ traits }) => event === 'validators-changed' && traits.changesValidators)
   const usualMs = Math.max(usualWaitMs(pace), ...changes.map(each => extraMsOf(each, all, pace)))
   return withinMs ?? usualMs + Math.max(0, endOf(timed) - (fault.stage?.atMs ?? 0))
@@ -169,6 +173,7 @@ export function latestStarts(
     const known = starts.get(name)
     if (known !== undefined) return known
     const before = all.find(({ fault }) => fault.name === when?.after?.fault)
+    // The wait begins with the stage, or when the fault in `when.after` has ended and any `periodMs` has passed.
     const since = before ? Math.max(endMs(before), startOf(before) + (when?.after?.periodMs ?? 0)) : stageAtMs
     const awaited = since + (when ? longestWaitMs(compiled, all, pace) + when.delayMs : timeInStage(compiled.fault))
     const due = awaited + extraMsOf(compiled, all, pace)
@@ -176,6 +181,7 @@ export function latestStarts(
     starts.set(name, startMs)
     return startMs
   }
+  // `endMs` stores the starts of a stage's faults. The next stage begins after the longest heal and observation.
   for (const stage of stagesOf(all))
     stageAtMs =
       Math.max(...stage.map(endMs)) +
@@ -225,7 +231,8 @@ export const checksMs = ({ checks = [], workload }: Pick<Experiment, 'checks' | 
   Math.max(0, ...checks.filter(({ everyMs }) => everyMs).map(({ timeoutMs }) => COMMAND_START_MS + 2 * timeoutMs))
 
 /**
- * Returns the shortest interval between rounds of samples at which the record can hold the whole run, in milliseconds.
+ * Returns the shortest interval between rounds of samples, in milliseconds, at which the longest possible run fills
+ * only half of the record's room for samples.
  */
 export function sampleIntervalMs(
   experiment: Pick<Experiment, 'steadyState' | 'heal'>,

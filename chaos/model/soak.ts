@@ -6,7 +6,8 @@ import type { Experiment } from './values.ts'
 /** A soak test has about this many rounds, so that each kind of fault comes often enough for a trend. */
 const USUAL_ROUNDS = 24
 /**
- * A shorter round would be mostly its start and its end. A longer one takes more memory, and delays the verdict so far.
+ * The bounds on the length of a round. A shorter round would consist mostly of its preparation and its verdict. A
+ * longer one takes more memory, and the user waits longer for the next interim verdict.
  */
 const ROUND_MS = { least: 15_000, most: 300_000 }
 /**
@@ -19,8 +20,8 @@ const MAX_OBSERVE_MS = 2_400_000
 /** When its time is over, a soak test runs up to this many more rounds, until one has a clear result. */
 export const CLOSING_ROUNDS = 2
 /**
- * A soak test wipes a node only while its sync is expected to take at most `expectedMs`. The sync may take `factor`
- * times as long.
+ * A soak test wipes a node only if it is expected to sync the chain again within `expectedMs`. The sync is allowed to
+ * take `factor` times as long as expected.
  */
 export const SOAK_SYNC = { expectedMs: 300_000, factor: 4 }
 

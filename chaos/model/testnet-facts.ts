@@ -26,7 +26,7 @@ const runServiceSchema = z.object({
    * any node may need it.
    */
   neededBy: z.array(node).max(MAX_RUN_NODES).optional(),
-  /** The service may be a one-off task, which shows only when it ends. */
+  /** The service may be a one-off task, such as a migration. Trellis cannot know that until the service exits. */
   mayFinish: z.boolean().optional(),
   /** No exit of the service counts as a failure. */
   allowsExits: z.boolean().optional(),
@@ -106,7 +106,8 @@ export const testnetFactsSchema = z.object({
   /** True when Trellis decides when blocks are produced. */
   triggersBlocks: z.boolean().optional(),
   /**
-   * Present when the clients may run an application that accepts the workload's transactions, but has no use for them.
+   * Present when the clients may run another application than the one for which the workload's transactions are made.
+   * Such an application may accept them and then fail them all, which is not counted as a loss.
    */
   guessesTransactions: z.literal(true).optional(),
   /**

@@ -45,8 +45,8 @@ export interface FaultTraits {
   /** The promises that it tests, by their findings. A run that cannot check one of them has a gap. */
   readonly tests?: readonly FindingId[]
   /**
-   * The chain must heal under it as fast as without it. Not every load is ordinary: full blocks may slow a sync, and
-   * silence may stop the blocks.
+   * It is a load under which the chain must heal as fast as without it. Not every load is ordinary: full blocks may
+   * slow a sync, and a chain without transactions may stop making blocks.
    */
   readonly isOrdinaryLoad?: boolean
 
@@ -113,8 +113,8 @@ export interface FaultTraits {
   readonly extraMs?: number | ((pace: Pace, faultsMs: number) => number)
 
   /**
-   * A chain need not survive it together with another fault, which might destroy the last copy of a block or change the
-   * sides.
+   * A chain need not survive it together with another fault. For example, a second fault might destroy the last copy of
+   * a block, or change the sides of its partition.
    */
   readonly standsAlone?: boolean
   /** Its name in a search, where that is not its kind. */
@@ -148,7 +148,9 @@ export const keepsNodesDead = (traits: FaultTraits): boolean => keepsNodesDown(t
  */
 export const isOverOnceInjected = ({ process, ends }: FaultTraits): boolean => process === 'replace' || ends === 'never'
 
-/** Returns whether the fault acts only for a moment, so that its duration may be too short for samples. */
+/**
+ * Returns whether the fault acts only for a moment, as a restart or a user's step does, so that samples may miss it.
+ */
 export const isMomentary = (traits: FaultTraits): boolean =>
   traits.commands === 'beside-nodes' || (traits.ends === 'by-itself' && !stopsNodes(traits))
 

@@ -27,7 +27,10 @@ const STALLED_INTERVALS = 2
 interface EventType {
   /** What the node did, as words that follow its name in a message. */
   readonly did: string
-  /** True for events that a healthy network has all the time. An old one is skipped, because a new one will follow. */
+  /**
+   * True for events that a healthy network has all the time. A fault ignores an old report of such an event, because a
+   * new one will follow.
+   */
   readonly recurs: boolean
   /**
    * Returns the height in a node's report if the report shows this event. `finalized` is the highest final height when
@@ -57,7 +60,7 @@ export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
   syncing: {
     did: 'began to sync',
     recurs: false,
-    // A sidecar sees only the blocks that its client has fetched.
+    // A built-in node reports the start of its sync. For other clients, the first synced block shows it.
     heightIn: report =>
       (report.kind === 'sync' && report.state === 'started') || (report.kind === 'block' && isSynced(report))
         ? report.height
@@ -71,9 +74,9 @@ export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
       const { validator } = node
       if (report.kind === 'voted') return report.height
       if (report.kind !== 'block' || isSynced(report) || validator === undefined) return undefined
-      // A client whose blocks name no producer is known to have made those that its sidecar asked for.
+      // A node has signed a block that it made. `self` shows that also for a client whose blocks name no producer.
       const hasMade = report.from === 'self' || report.producer === validator
-      // A block lists the missing signatures only of the validators that are in its set.
+      // A block's event lists who has not signed. A node outside the set is never listed, so it needs a weight too.
       return hasMade || (node.weight > 0 && hasSignatureOf(report, node)) ? report.height : undefined
     },
     whyNever: (_, nodes) =>
@@ -119,20 +122,21 @@ export const eventTypes: Readonly<Record<TriggerEvent, EventType>> = {
 }
 
 /**
- * Returns the id under which nodes have the failpoint of a fault. The fault itself may have a lease in the same nodes.
+ * Returns the id under which nodes store the failpoint of a fault. It differs from the fault's own id, under which the
+ * same nodes may store a link rule.
  */
 export const failpointId = (experiment: string, fault: string): string => `${rowId(experiment, fault)}.when`
 
 /**
- * Returns whether a failpoint keeps holding during `when.delay`. A failpoint at a function does, because it holds one
- * thread so that the other threads get ahead.
+ * Returns whether a failpoint keeps holding during `when.delay`, which is trivially so without a delay. With a delay,
+ * only a failpoint at a function does: it holds one thread so that the other threads get ahead.
  */
 export const holdsDuringDelay = (when: Trigger | undefined): boolean =>
   when !== undefined && isFailpoint(when) && (when.delayMs === 0 || when.event === 'function')
 
 /**
- * Returns whether a node waits at its failpoint until the fault is injected. The other kinds of fault need a running
- * node, so they begin only shortly after the failpoint.
+ * Returns whether a node waits at its failpoint until the fault is injected. That is so for kills, pauses and network
+ * faults with a duration. Other faults need a running node, so they begin shortly after the node is released.
  */
 export const holdsNode = ({ fault: { when }, traits }: CompiledFault): boolean =>
   holdsDuringDelay(when) && (stopsNodes(traits) || (traits.link !== undefined && !traits.ends))

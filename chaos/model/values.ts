@@ -81,8 +81,8 @@ export interface Experiment {
     /** Raises `withinMs` to this many block intervals, once the interval has been measured. */
     readonly withinBlocks?: number | undefined
     /**
-     * Raises `withinMs` after faults that end when they are done. The first step whose `lastsMs` no such fault has
-     * exceeded gives the limit.
+     * Raises `withinMs` after faults whose length depends on the chain. The limit comes from the first step whose
+     * `lastsMs` is at least the time that such a fault took, or else from the last step.
      */
     readonly steps?: readonly { readonly lastsMs: number; readonly withinMs: number }[] | undefined
     /** The limit of the file, or its default, where Trellis may raise it. */

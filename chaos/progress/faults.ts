@@ -63,16 +63,18 @@ function readState(
     failures.length > 0 ||
     (step && step.endedAt !== null && step.exitCode !== 0) ||
     starts?.some(start => start.fault === fault && start.failure !== undefined)
+  // A fault that went wrong is shown as failed only if it is not in force: it was never injected, or has ended.
   if (hasFailed && (injectedAt === null || endedAt !== null)) return { state: 'failed', until: null }
   if (isEnded) return { state: 'over', until: null }
   if (injectedAt === null) return { state: phases.at(-1)?.phase === 'inject' ? 'injecting' : 'over', until: null }
   if (liftedAt !== null) return { state: endedAt === null ? 'lifting' : 'over', until: null }
-  // The timeout of a step counts from its start.
+  // The timeout of a user's step counts from when its command really started, so a late start moves the end.
   return { state: 'active', until: isLasting(compiled) ? null : plannedEnd + (step ? injectedAt - plannedStart : 0) }
 }
 
 /**
- * Counts the targets into which the fault was injected, and those from which it was lifted. No fault outlasts its run.
+ * Counts the targets into which the fault was injected, and those from which it was lifted. No fault outlasts its run,
+ * so if the run has ended without a recorded end of the fault, all injected targets count as recovered.
  */
 function countTargets({ targets, failures, injectedAt, endedAt }: FaultWindow, isEnded: boolean) {
   const stuck = new Set(failures.map(({ node }) => node))

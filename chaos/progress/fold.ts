@@ -75,6 +75,7 @@ export class ProgressFold {
       for (const { testnet } of this.#record.others ?? [])
         required(this.#foldOf(testnet.name), 'the progress of', testnet.name).apply(entry)
     if (entry.kind === 'route' || entry.kind === 'route-reading') this.#routes = undefined
+    // Of the entries of other testnets, only one that begins or ends a fault needs a redraw.
     if (entry.kind === 'other')
       return Boolean(this.#foldOf(entry.testnet)?.apply(entry.entry)) && entry.entry.kind === 'evidence'
     const changesTargets =
@@ -135,7 +136,8 @@ export class ProgressFold {
     ])
     const news = this.#planned.faults.length > 0 ? phaseNews : newsWithoutFaults
     const ofPhases = phases.map(({ phase, at }) => ({ at, text: news[phase] }))
-    // A fault often begins or ends in the same millisecond as its phase.
+    // A fault often begins or ends in the same millisecond as a phase. The faults are inserted right after `inject`, so
+    // that the stable sort keeps them between that phase and the next.
     return ofPhases
       .toSpliced(
         phases.findIndex(({ phase }) => phase === 'inject') + 1,

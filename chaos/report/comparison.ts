@@ -70,7 +70,7 @@ function figuresOf({ verdict }: ComparedRun): string[] {
 export function shortNames(fields: readonly string[]): string[] {
   const end = (field: string, parts: number): string => field.split('.').slice(-parts).join('.')
   return fields.map(field => {
-    // A bound says nothing without its figure.
+    // The last part of a limit's path is only a word such as `atMost`, so the limit's name is kept with it.
     let parts = field.startsWith('limits.') ? 2 : 1
     while (fields.some(other => other !== field && end(other, parts) === end(field, parts))) parts++
     return end(field, parts)

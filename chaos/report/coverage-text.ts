@@ -4,7 +4,10 @@ import type { CoverageCounts, CoverageSummary } from '../../api/observing/covera
 import type { SearchKind } from '../../api/results/search.ts'
 import { percentText } from '../../foundation/text/format.ts'
 
-/** A package counts as hardly tested below this share. Sound code spends the rest of a well-tested one on errors. */
+/**
+ * A package counts as hardly tested if less than this share of it ran. The share is low because much code handles
+ * errors, and does not run even in a well-tested package.
+ */
 const LOW_SHARE = 0.25
 /** A package with a smaller share of its program is not worth a line. */
 const LEAST_SIZE = 0.005

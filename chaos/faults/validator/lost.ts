@@ -9,14 +9,16 @@ import type { Pace } from '../../model/testnet-facts.ts'
 import { takesEffectMs } from './action.ts'
 
 /**
- * Returns whether a crash has lost the request. A node must have restarted since it was sent. After that, all nodes
- * must have followed the chain for so long that a block would have included the request from any mempool, and the
- * epochs would have applied it.
+ * Returns whether a crash has lost the request, which is a transaction that may have been only in the mempool of the
+ * crashed node. A node must have restarted since `sentAt`. After that, all nodes must have followed one chain for so
+ * long that the change would show by now if any mempool still had it: `INCLUDING_BLOCKS` blocks to include it, plus the
+ * epochs that a chain may need to apply it.
  */
 export function isLostInCrash(rounds: readonly RunRound[], sentAt: number, pace: Pace): boolean {
+  // These are the latest consecutive rounds of samples in which all nodes had one head, and one of them had restarted.
   const hasRestart = ({ digests }: RunRound): boolean => digests.values().some(({ startedAt }) => startedAt > sentAt)
   const calm = rounds.slice(rounds.findLastIndex(round => !isOneHead(round) || !hasRestart(round)) + 1)
-  // Only the periods that a run waits for count. Those that a preset has by default are for snapshots and the like.
+  // Periods with `wait: false` are left out. Those are a preset's defaults, such as the interval of snapshots.
   const epochsMs = takesEffectMs({ ...pace, calendar: pace.calendar?.filter(isAwaited) ?? [] }, 'join')
   return highestHead(calm.at(-1)) - highestHead(calm[0]) >= INCLUDING_BLOCKS + epochsMs / pace.blockIntervalMs
 }

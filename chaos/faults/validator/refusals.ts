@@ -43,6 +43,7 @@ export function whyNoChange(
   const unable = targets.flatMap(({ name, changes }) => (changes?.[change] ? [] : name))
   if (unable.length > 0 && !compiled.isTentative)
     return `${listed(unable)} cannot ${changeVerbs[change]}: select other nodes, or ${command} of their group`
+  // With the sender `all` (Clique, QBFT) or `member` (etcd), a validator is only in or out, and has no weight to set.
   if (
     weight !== undefined &&
     targets.some(({ changes }) => changes?.[change] === 'all' || changes?.[change] === 'member')
@@ -74,6 +75,7 @@ function whyNotInTurn(compiled: Change, testnet: TestnetFacts, all: readonly Com
     if (why) return why
   }
   const after = weightsAfter(testnet, [...earlier, compiled])
+  // A change acts on a process only if it replaces a member of a cluster such as etcd.
   if (traits.process) return whyNoReplacement(after, testnet)
   const isEmpty = after.values().every(weight => weight === 0)
   return isEmpty ? 'no validator would be left: select fewer nodes, or let another one join first' : undefined
@@ -92,8 +94,9 @@ function whyNotFromWeight(change: ValidatorChange, node: string, weight: number,
 }
 
 /**
- * Returns why a member cannot be replaced. It is killed before its removal and then waits as a learner, and etcd takes
- * only one learner. `weights` are those after the change.
+ * Returns why a member of a cluster such as etcd cannot leave (replace-member.ts), or undefined if it can. The node
+ * comes back as a *learner*, which has no vote, and etcd allows only one learner at a time. The node is also killed
+ * before its removal, so the others need a quorum without it. `weights` are those after the change.
  */
 function whyNoReplacement(weights: Weights, { nodes }: TestnetFacts): string | undefined {
   const outside = nodes.flatMap(({ name, weight }) => (weight > 0 && weights.get(name) === 0 ? name : []))

@@ -20,9 +20,12 @@ export async function replaceMember(
   { net, processes, report, now, signal, onLasting }: FaultRun,
 ): Promise<string | undefined> {
   const { node } = request
+  // A kill is identified by the time at which it ends by itself, so `revive` and `prolong` need this value again.
   const until = deadline + ALLOWANCE_MS
+  // An ordinary wipe may keep some files. This tells the node's sidecar that the coming wipe must keep none.
   const announce = () => net.clientOf(node).changeValidator({ ...request, wipesAllWithinMs: until - now() }, { signal })
   try {
+    // Another fault may have stopped the node, so wait until it is back.
     while (net.isStopped(node) && now() < deadline && !signal.aborted) await pause(POLL_MS, signal)
     await announce()
     const hit = { node, at: now(), until: null }
@@ -36,7 +39,8 @@ export async function replaceMember(
       await processes.prolong(node, 'kill', until, end)
       return problem
     }
-    // The wipe is a second kill, which takes the place of the first.
+    // A second kill wipes the data. Its end is 1 ms later only to tell it from the first, and both must be lifted
+    // before the node starts.
     await processes.kill(node, until + 1, { wipe: true })
     await processes.revive(node, until)
     await processes.revive(node, until + 1)

@@ -24,16 +24,17 @@ export function sendChange(sending: Sending, run: FaultRun): Promise<string | un
   const { request, sender, deadline } = sending
   if (sender === 'all') return vote(sending, run)
   if (sender !== 'member' || request.change !== 'leave') return sendThroughOneNode(sending, run)
-  // `isShown` must not end the sending here, because the set shows the removal before the others have made room for the
-  // new node.
+  // A member that leaves is removed and then added again as a learner, which has no vote. The validator set already
+  // shows the change after the first of these steps, so `isShown` must not end the sending.
   return replaceMember(request, () => sendThroughOneNode({ ...sending, isShown: () => false }, run), deadline, run)
 }
 
 const NO_SENDER = 'no node that could send the change was running'
 
 /**
- * Returns whether to send a failed request again. It may still take effect, so it is repeated only after a temporary
- * refusal, or if a second request does no harm. A chain refuses an `unjail` until the time in jail is over.
+ * Returns whether to send a failed request again. A request that timed out may still take effect, and a second one
+ * could then make the change twice. So it is repeated only after a temporary refusal, or if a second request does no
+ * harm. That is so for the members of a cluster and for `unjail`, which a chain refuses until the time in jail is over.
  */
 export const isWorthRepeating = ({ change }: ChangeRequest, sender: ChangeSender, problem: string): boolean =>
   sender === 'member' || change === 'unjail' || problem.includes(REFUSED_FOR_NOW)
@@ -56,7 +57,8 @@ async function sendThroughOneNode(
 
 /**
  * Makes all nodes vote for the change. They get the request again and again, because a node forgets its votes in a
- * restart. The request is withdrawn in the end, or it would undo a later change.
+ * restart. The request is withdrawn in the end. Otherwise nodes that have voted a validator in would vote it in again
+ * after a later fault has removed it.
  */
 async function vote({ request, deadline, isShown }: Sending, run: FaultRun): Promise<string | undefined> {
   const { net, signal, now } = run
@@ -94,8 +96,9 @@ function runningSenders(net: LiveTestnet) {
 }
 
 /**
- * Chooses the node that sends the change of `node`. Among the other validators it takes the one with the highest head,
- * which is the most likely to reach the quorum.
+ * Chooses the node that sends the change of `node`, or returns undefined if none can now. Unless the sender is
+ * `itself`, it prefers the other validator with the highest head, which is the least likely to be cut off from the
+ * quorum. If no other validator runs, `node` sends its own change, except as a `member`.
  */
 function findSender(node: string, sender: ChangeSender, net: LiveTestnet): string | undefined {
   const running = runningSenders(net)

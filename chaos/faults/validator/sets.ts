@@ -8,9 +8,11 @@ import type { CompiledFault } from '../../model/network/link-rules.ts'
 import type { TestnetFacts } from '../../model/testnet-facts.ts'
 
 /**
- * Returns a function that converts a node's weight in a set to the units of the Testnet. The conversion rate comes from
- * the validators that no fault changes, so that rewards which all get, or shares of a fixed total, do not look like a
- * change. If there are no such validators, the rate comes from the run's first set.
+ * Returns a function that converts a node's weight in a set to the units of the Testnet. For example, if validators
+ * with `weight: 1` in the file have 1000 on the chain, the rate is 1000, and a node with 3000 has the weight 3. The
+ * rate is the median over the validators that no fault changes, in the same set. So it does not look like a change when
+ * all weights grow by rewards, or when all shares of a fixed total shrink. If the set has no such validators, the rate
+ * comes from `first`, the run's first set.
  */
 export function weightReader(first: Weights, { nodes }: TestnetFacts, faults: readonly CompiledFault[]) {
   const changed = new Set(faults.flatMap(({ traits, targets }) => (traits.changesValidators ? targets : [])))
@@ -29,8 +31,8 @@ interface WeightChange {
 }
 
 /**
- * Returns whether the change has happened. A chain may round a weight or add rewards, so it need only be nearer to the
- * new one than to the old.
+ * Returns whether the change has happened. A chain may round a weight or add rewards, so after a change of the `weight`
+ * it is enough that the node's weight is nearer to the asked one than to the old one.
  */
 export function showsChange(change: ValidatorChange, { before, asked, now }: WeightChange): boolean {
   if (change === 'leave') return before > 0 && now === 0

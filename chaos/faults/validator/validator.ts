@@ -18,6 +18,7 @@ const USUAL_LENGTH = '10s'
 const NO_DURATION = 'does not apply to a change of the validators, which is not undone'
 const NO_WEIGHT = 'applies only to the changes `join` and `weight`'
 
+/** The further traits of a `leave` in a cluster such as etcd, which kills and wipes the node (replace-member.ts). */
 const REPLACES_MEMBER = { tests: resyncPromises, process: 'kill', loses: 'chain', standsAlone: true } as const
 
 const schema = z.strictObject({

@@ -19,13 +19,14 @@ const TOLERATED_FACTOR = 1.5
  */
 const BY_CHANCE = 1e-6
 /**
- * A difference is also certain at this many standard errors. They are estimated from few waits, so it takes more of
- * them than for a normal distribution.
+ * A difference is also certain at this many standard errors. The number is high because the error itself is estimated
+ * from few waits, and may come out too small.
  */
 const CERTAIN_ERRORS = 7
 /**
  * Waits are too even for a lottery if chance explains them with less than this probability. It is smaller than
- * `BY_CHANCE`, because the rounds make waits look more even than they are.
+ * `BY_CHANCE`, because a block is seen only at the next round. So even two blocks in quick succession seem to be a
+ * whole round apart.
  */
 const EVEN_BY_CHANCE = 1e-8
 
@@ -67,10 +68,13 @@ export function measureInterval(
   const blocks = waits.reduce((sum, wait) => sum + wait.blocks, 0)
   if (ms <= 0) return undefined
   const meanMs = ms / blocks
+  // The relative error of the mean, from how far each wait is from the time that its blocks take on average.
   const scatter = Math.sqrt(waits.reduce((sum, wait) => sum + (wait.ms - wait.blocks * meanMs) ** 2, 0)) / ms
-  // A few blocks of a lottery can look regular by chance.
+  // The mean of n waits in a lottery has the relative error 1 / sqrt(n). That is also assumed for few waits of any
+  // chain, because those can look regular by chance.
   const isRandom = schedule === 'lottery' || waits.length < LEAST_WAITS
-  // In a lottery, the shortest of n waits is above a share s of their mean with the probability (1 - s)^(n - 1).
+  // In a lottery, the shortest of n waits is above a share s of their mean with the probability (1 - s)^(n - 1). If a
+  // round showed several new blocks, the shortest wait is unknown and counts as 0.
   const shortest = blocks === waits.length ? Math.min(...waits.map(wait => wait.ms)) / meanMs : 0
   const mayBeLottery = schedule === 'unknown' && (1 - shortest) ** (blocks - 1) > EVEN_BY_CHANCE
   return { meanMs, error: isRandom ? 1 / Math.sqrt(blocks) : scatter, blocks, waits: waits.length, mayBeLottery }
@@ -87,6 +91,7 @@ export const isFarFrom = ({ meanMs }: MeasuredInterval, declaredMs: number): boo
 export function contradictionOf(measured: MeasuredInterval, declaredMs: number): string | undefined {
   const { meanMs, error, blocks, waits, mayBeLottery } = measured
   if (!isFarFrom(measured, declaredMs) || waits < LEAST_WAITS) return undefined
+  // This many blocks would have come in the same time at the declared interval.
   const due = (blocks * meanMs) / declaredMs
   const isCertain =
     poissonAtMost(blocks, due) < BY_CHANCE ||
@@ -97,7 +102,8 @@ export function contradictionOf(measured: MeasuredInterval, declaredMs: number):
 }
 
 /**
- * Returns the longest block interval that a run may have to work with, if it has `steadyMs` to reach its steady state.
+ * Returns the longest block interval that a run may have to work with. An interval that is still to be measured can be
+ * at most so long that `LEAST_WAITS` blocks fit into `steadyMs`, the time limit of the steady state.
  */
 export const longestIntervalMs = (
   { blockIntervalMs, blockIntervalFrom }: Pick<TestnetFacts, 'blockIntervalMs' | 'blockIntervalFrom'>,
@@ -105,8 +111,8 @@ export const longestIntervalMs = (
 ): number => (blockIntervalFrom === 'measurement' ? Math.max(blockIntervalMs, steadyMs / LEAST_WAITS) : blockIntervalMs)
 
 /**
- * Returns the upper end of what a measured interval may be, which is three standard errors above it. Other intervals
- * are exact.
+ * Returns the upper end of what a measured interval may be, which is three standard errors above it. An interval that
+ * was not measured has no error, and is returned unchanged.
  */
 export const longestMeasuredMs = ({
   blockIntervalMs,

@@ -15,7 +15,7 @@ export interface TreeBlock {
   parent?: TreeBlock
   /** The block's highest descendant, or the block itself. Blocks with the same tip form a branch. */
   tip: TreeBlock
-  /** The block at which this block's branch leaves a longer branch. */
+  /** The newest ancestor that has another tip. That is where this block's branch leaves a longer or equal one. */
   fork?: TreeBlock | undefined
 }
 
@@ -54,6 +54,7 @@ export const blockTreeOf = oncePerHistory(history => {
   }
 
   const blocks = [...new Set(byHash.values())].sort((a, b) => a.height - b.height)
+  // From the top down, each block passes its tip to its parent, which keeps the highest.
   for (const { parent, tip } of blocks.toReversed()) if (parent && tip.height > parent.tip.height) parent.tip = tip
   const levels = [...Map.groupBy(blocks, it => it.height)].map(([height, blocks]): Level => ({ height, blocks }))
   /** Returns the heights that have blocks, above `low` and up to `high`. */
@@ -62,6 +63,7 @@ export const blockTreeOf = oncePerHistory(history => {
   for (const block of blocks) {
     const { parent, tip, height } = block
     block.fork = parent?.tip === tip ? parent.fork : parent
+    // If the parent is at height 7 and the block at 10, the parent stands for this branch at the levels 8 and 9.
     if (parent) for (const skipped of between(parent.height, height - 1)) skipped.blocks.push(parent)
   }
   /** Returns the newest block at a height of each branch that grows at least to the height `reaching`. */
@@ -81,6 +83,7 @@ function leaf(height: number, results?: ReadBlock): TreeBlock {
 export function sharedBlock(a: TreeBlock | undefined, b: TreeBlock | undefined): TreeBlock | undefined {
   if (!a || !b) return undefined
   if (a.tip === b.tip) return a.height < b.height ? a : b
+  // The chain whose branch began later steps back to its fork, until both are on one branch.
   return (a.fork?.height ?? -1) > (b.fork?.height ?? -1) ? sharedBlock(a.fork, b) : sharedBlock(a, b.fork)
 }
 

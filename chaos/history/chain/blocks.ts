@@ -41,8 +41,8 @@ export interface BlockHistory {
   /** The parent of each block by hash, from the events and from the chains that the samples list. */
   readonly parents: ReadonlyMap<string, string>
   /**
-   * The height of each block by hash, from the same sources. If they differ, the highest counts, so that one wrong
-   * answer makes no gap.
+   * The height of each block by hash, from the same sources. If the sources disagree about a block, the highest height
+   * counts, so that one answer that is too low does not look like a skipped height.
    */
   readonly heights: ReadonlyMap<string, number>
 }
@@ -88,12 +88,14 @@ export class BlockLog {
       for (const view of round.views) {
         this.#initialHeight ??= highestHead(round)
         const sightings = this.#sightingsByNode.getOrInsert(view.name, [])
-        // Most rounds show the same chain as the one before, as the same list.
+        // Most rounds show the same chain as the one before. `recent` is then the same array, and need not be read.
         if (sightings.at(-1)?.recent !== view.recent) for (const hash of this.#addListedBlocks(view)) changed.add(hash)
-        // The age of an answer may date it before the previous one, and a search by time needs them in order.
+        // A sidecar states how old its answer is, so a new sample may be dated before the previous one. It is inserted
+        // by its time, because `lastSeenBelow` does a binary search.
         sightings.splice(sightings.findLastIndex(({ seenAt }) => seenAt <= view.seenAt) + 1, 0, view)
         earliest = Math.min(earliest, view.seenAt)
       }
+    // `notBefore` depends on the samples up to a block's `seenAt`, so a new sample before that time can change it.
     for (const { hash, seenAt } of known.values()) if (seenAt >= earliest) changed.add(hash)
     for (const hash of changed) {
       const all = this.#reports.get(hash)
@@ -110,7 +112,7 @@ export class BlockLog {
   *#addListedBlocks(view: Sighting): Generator<string> {
     for (const [depth, hash] of view.recent.entries()) {
       const height = heightAtDepth(view, depth)
-      // An earlier list has shown the rest of this one.
+      // If this block and the oldest one are both known, an earlier list has shown all blocks between them.
       const oldest = required(view.recent.at(-1), 'the oldest block of node', view.name)
       if (this.#listings.get(hash)?.height === height && this.#listings.has(oldest)) return
       const listing = this.#listings.getOrInsert(hash, { first: view, height })
@@ -122,6 +124,7 @@ export class BlockLog {
 
   /** Computes the facts of a block from all events about it, and from the first sample that listed it. */
   #deriveFacts(hash: string, all: readonly BlockReport[], listing: Sighting | undefined): BlockFacts {
+    // A node reports a block that it has made with the sender `self`. That event gives the exact time of the block.
     const ofMaker = all.find(({ event }) => event.from === 'self')
     const first = ofMaker ?? all.reduce((a, b) => (receivedAt(b) < receivedAt(a) ? b : a))
     const { parent, height, delayMs } = first.event
@@ -129,12 +132,15 @@ export class BlockLog {
     const maker = ofMaker?.node ?? this.#makers.get(producer)
     const isListedFirst = !ofMaker && listing !== undefined && listing.seenAt < receivedAt(first)
     const [firstNode, seenAt] = isListedFirst ? [listing.name, listing.seenAt] : [first.node, receivedAt(first)]
+    // Returns when the node was last seen without the block. No sample shows that for a block from before the samples.
     const lackedAt = (node: string): number =>
       height <= (this.#initialHeight ?? 0)
         ? Number.NEGATIVE_INFINITY
         : lastSeenBelow(this.#sightingsByNode.get(node) ?? [], height, seenAt)
     const notBefore = ofMaker ? seenAt : Math.min(lackedAt(firstNode), lackedAt(maker ?? firstNode))
+    // `delayMs` is the age that the block had on arrival, according to its header.
     const stampedAt = receivedAt(first) - delayMs
+    // A node may report a block twice. The map keeps the last entry of each node, which is then its earliest arrival.
     const latestFirst = all.toSorted((a, b) => receivedAt(b) - receivedAt(a))
     const arrivals = new Map(latestFirst.map(report => [report.node, receivedAt(report)]))
     const transactions = Math.max(...all.map(({ event }) => event.transactions ?? 0))
@@ -227,19 +233,20 @@ export function recordedHeights(chain: ReadonlyMap<number, string>): (height: nu
 }
 
 /**
- * Returns the milliseconds since its parent for each block of the final chain that was made in `time`. With `whole`, it
- * is the parent that must have been made in `time`.
+ * Returns the milliseconds since its parent for each block of the final chain that was made in `time`. With `whole`,
+ * the parent must have been made in `time` instead, which leaves out the gap that began before `time`.
  */
 export function blockGaps(history: SeenChain, time: TimeSpan, whole?: 'whole'): number[] {
   // The estimated time of a block may lie before that of its parent. That must not make the next gap longer.
   let latest = Number.NEGATIVE_INFINITY
   return keptBlocks(history).flatMap(({ parent, madeAt, notBefore }) => {
-    // An old block without a time is dated by when a node synced it, which may be late in the run.
+    // No sample shows a node without this block, so it may be older than the run. If its header has no time, `madeAt`
+    // is when some node synced it, which may be late in the run and would spoil `latest`.
     if (!Number.isFinite(notBefore)) return []
     const below = history.blocks.known.get(parent)
     const since = latest
     latest = Math.max(latest, madeAt)
-    // Only its header dates a block from before the first samples.
+    // For the same reason, the gap is skipped if the parent is such a block.
     if (!below || !Number.isFinite(below.notBefore)) return []
     return isWithin([time], whole ? below.madeAt : madeAt) ? latest - Math.max(since, below.madeAt) : []
   })

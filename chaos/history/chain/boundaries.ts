@@ -53,7 +53,8 @@ export const crossingsOf = oncePerHistory(({ record, rounds }): Crossing[] => {
   let reached: ChainPosition = { height: highestHead(first), time: chainTimeAt(record, first.at) }
   let previous = first
   for (const round of later) {
-    // A new block is only known to be younger than the round before.
+    // A new block was made at some time since the previous round. It has certainly crossed a boundary in time only if
+    // that round was already beyond the boundary.
     const position = { height: highestHead(round), time: chainTimeAt(record, previous.at) }
     previous = round
     if (position.height <= reached.height) continue

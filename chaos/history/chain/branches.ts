@@ -29,7 +29,10 @@ export function wasOnBranch(history: RunHistory, { node, start, end }: Query, bl
   return heads.length === 0 || heads.some(head => mayBuildOn(head, block))
 }
 
-/** Tells whether a height is further above all heads of a range than a node can be ahead of what it shows. */
+/**
+ * Tells whether the node certainly had no block at this height during the range. A node may have executed `readLag`
+ * blocks, and at least one, beyond the highest head that it showed, so the height must be above those.
+ */
 export function isAboveHeads(history: RunHistory, range: HeadRange, height: number): boolean {
   const { readLag = 1 } = history.record.testnet
   const highest = Math.max(...range.heads.map(head => head.height))
@@ -41,12 +44,15 @@ export function isAboveHeads(history: RunHistory, range: HeadRange, height: numb
 export function mayHaveHad(history: RunHistory, range: HeadRange, block: TreeBlock): boolean {
   const { floor, heads, low, rounds, isCertain, wasSlowed, mayHaveUnseen } = range
   if (!isCertain || wasSlowed || heads.some(head => mayBuildOn(head, block))) return true
-  // A node that is catching up may execute far ahead of its head, but a node that stands still would have shown the
-  // block.
+  // From here on, no head that the node showed has the block. If the block continues the last head, the node may have
+  // executed it without showing it yet. A node whose head has moved may be catching up, and be any distance ahead. A
+  // node whose head stood still can be only `readLag` blocks ahead.
   const lastHead = heads.at(-1)
   if (!lastHead || buildsOn(block, lastHead)) return heads.length > 1 || !isAboveHeads(history, range, block.height)
+  // The node may also have had a block that the record does not link to its chain, or one that builds on `floor`.
   if (!floor || !sharedBlock(block, floor) || buildsOn(block, floor)) return true
-  // Between two polls it may have switched to a rival chain and back, but only to one that some node was on.
+  // The block is on a branch that forks below `floor`. The node may have switched to that branch and back between two
+  // polls, but only if the samples show some node on it, with a head at `low` or higher.
   const tree = blockTreeOf(history)
   const isRival = (head: TreeBlock | undefined): boolean =>
     head !== undefined && buildsOn(head, block) && head.height >= low

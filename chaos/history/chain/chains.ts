@@ -22,8 +22,10 @@ export function containmentTest(history: Parents, block: BlockRef): (chain: Node
   const known = new Map<string, boolean | undefined>()
   return chain => {
     const above = blocksAbove(chain, block.height)
+    // If the listed blocks do not reach down to the block, the answer for any of them holds for the whole chain.
     const seen = above >= chain.recent.length ? chain.recent.find(hash => known.has(hash)) : undefined
     const answer = seen === undefined ? chainContains(history, chain, block) : known.get(seen)
+    // Only hashes above the block's height get the answer. A lower one also belongs to chains without the block.
     for (const hash of chain.recent.slice(0, Math.max(0, above))) known.set(hash, answer)
     return answer
   }

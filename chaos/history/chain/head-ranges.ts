@@ -105,8 +105,9 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
   })
 
   /**
-   * Returns the highest block that may have existed at a time. On a busy machine, all sidecars can be blocks behind
-   * their clients.
+   * Returns the height of the highest block that may have existed at the time `at`. `seen` is the highest head in the
+   * samples. On a busy machine all sidecars can be blocks behind their clients, so the blocks above `seen` count too if
+   * they may have been made by then.
    */
   function highestMade(seen: number, at: number): number {
     let highest = seen
@@ -129,18 +130,23 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
       ...events.slice(eventsUpTo(required(hadBy[first], 'the time of answer', first)), eventsUpTo(time.to)),
       ...seen.map(it => it.status.head),
     ]
+    // Duplicates are removed from the back, so that the head of the last answer stays last.
     const had = [...new Set(shown.map(({ hash }) => tree.find(hash)).reverse())].reverse()
     const floor = had.reduce(sharedBlock)
+    // A node may answer from a state that is up to `readLag` blocks old.
     let oldest = floor
     for (let lag = 0; oldest && oldest.height > 0 && lag < readLag; lag++) oldest = oldest.parent
     const isAtWork = answers
       .slice(first, soon + 1)
       .every(({ status }) => status.startedAt === before.status.startedAt && !status.problem)
-    // The restart of an attached node shows only as a silence, and a node without blocks may be loading a snapshot.
+    // In two cases the node may have restarted unnoticed, or still be starting. If Trellis does not see its starts, as
+    // with an attached node, a restart shows only as rounds without its answer. And a process that started during the
+    // run and showed no block yet may be loading a snapshot.
     const mayBeStarting =
       (!can(history.record.testnet, 'starts') && after.round - before.round >= seen.length) ||
       (floor?.height === 0 && before.status.startedAt > history.began)
-    // A node may execute a block before it shows it, and one that catches up is far ahead of its sidecar.
+    // A node may execute a block before it shows it, and one that catches up is far ahead of its sidecar. So `high`
+    // does not come from its own head. It is one block above the highest block that any node can have had.
     const highest = highestMade(
       required(highestByRound[after.round], 'the highest head of round', after.round),
       answers[soon - 1]?.at ?? after.at,
@@ -162,14 +168,17 @@ function rangeFinder(history: RunHistory, node: string): (from: number, to: numb
   function rangeIn(from: number, to: number): HeadRange {
     const first = lastIndexUpTo(hadBy, at => at, from - CLOCK_MS)
     if (first < 0) return anywhere
-    // On a busy machine, the first answer after a time may have been given before it.
+    // On a busy machine, the first answer after `to` may show a state from before it. So `soon` is at least the second
+    // answer after `to`, and more than one poll after it. `last` is also more than `SPELL_MS` after `to`, because a
+    // head may show that late.
     const upTo = (time: number): number => lastIndexUpTo(answers, ({ at }) => at, time)
     const soon = Math.max(first, upTo(to) + 1, upTo(to + POLL_MS)) + 1
     const last = Math.max(soon, upTo(to + SPELL_MS) + 1)
     return byAnswers.getOrInsertComputed(`${first} ${soon} ${last}`, () => rangeOf(first, soon, last))
   }
 
-  // The queries of one request follow each other in the record, and have the same times.
+  // The queries of one request follow each other in the record, and have the same times. So this second cache keeps
+  // only the ranges with the latest `to`.
   const byStart = new Map<number, HeadRange>()
   let end: number | undefined
   return (from, to) => {

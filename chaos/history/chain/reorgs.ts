@@ -26,6 +26,7 @@ export function deepestReorgs(history: RunHistory, span: TimeSpan): Map<string, 
   )
   const reported = history.events('reorg').filter(({ event }) => isWithin([span], event.at))
   const all = [...sampled, ...reported.map(({ node, event: { depth } }) => ({ node, depth }))]
+  // The map keeps the last entry of each node, which after the sorting is its deepest reorg.
   return new Map(all.sort((a, b) => a.depth - b.depth).flatMap(({ node, depth }) => (depth > 0 ? [[node, depth]] : [])))
 }
 

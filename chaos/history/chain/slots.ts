@@ -50,12 +50,14 @@ export function emptySlots(history: RunHistory): EmptySlot[] | null {
     const { height, madeAt, stampedAt } = block
     const next = made[index + 1]
     const missed = reports.get(next?.hash ?? '')?.flatMap(({ event }) => event.missed ?? []) ?? []
-    // The blocks of the last moments may not have been reported yet.
+    // After the last block, slots count until `SPELL_MS` before the end. Later blocks may not have been reported yet.
     const waitedMs = next ? slotsApartMs(block, next) : ended - SPELL_MS - madeAt
-    // A block between the two that no event shows has filled its slot.
+    // Two blocks that are 4 slots and 1 height apart have 3 empty slots between them. Heights are counted, because a
+    // block for which no event was recorded has filled its slot too.
     const empty = Math.round(waitedMs / blockIntervalMs) - (next ? history.blocksBetween(height, next.height) : 1)
     return Array.from({ length: Math.max(0, empty) }, (_, slot) => {
       const laterMs = (slot + 1) * blockIntervalMs
+      // The event of the next block lists the missed slots with their times and proposers.
       const report = missed.find(({ at }) => Math.abs(at - stampedAt - laterMs) < blockIntervalMs / 2)
       return { at: madeAt + laterMs, node: report && names.get(report.producer) }
     })

@@ -8,13 +8,14 @@ import type { RunRound } from '../rounds.ts'
 
 export interface ValidatorEra {
   /**
-   * The set is known to sign these heights, and may have signed others. `toHeight` is lower while it has signed none.
+   * The set is known to sign these heights, and may have signed others. While it has signed no block yet, `toHeight` is
+   * below `fromHeight`.
    */
   readonly fromHeight: number
   readonly toHeight: number
   /**
-   * When the runner first received the set. The chain certainly had it by then, which is not certain at the timestamp
-   * of a sample.
+   * When the runner first received the set, so the chain certainly had it by then. The time of the sample would not do,
+   * because a sidecar dates a sample by its last complete poll, and the set may come from a later poll.
    */
   readonly at: number
   /** Equal sets are the same object. */
@@ -73,10 +74,11 @@ export class EraLog {
   }
 
   /**
-   * Returns the sets by height, and only one if all are equal. A set is left out if more nodes kept the one before it
-   * at its height.
+   * Returns the eras by height, or a single era if all sets are equal. Nodes may contradict each other, and then the
+   * majority counts: a set from height 50 is left out if more nodes reached 50 under the previous set than reported it.
    */
   list(): ValidatorEra[] {
+    // Of two reports from one height, the one that all its nodes have taken back comes first, so the other replaces it.
     const inOrder = [...this.#reports.values()].sort(
       (a, b) => a.fromHeight - b.fromHeight || Math.sign(a.heads.size) - Math.sign(b.heads.size),
     )
@@ -100,7 +102,7 @@ export class EraLog {
 
   /**
    * Returns whether the chain began with the validators of the file, but calls them all by names that Trellis does not
-   * know.
+   * know. Such sets cannot be matched to nodes, so `list` drops them, and the weights of the file count.
    */
   #hasOtherNames(eras: readonly ValidatorEra[]): boolean {
     const { nodes } = this.#testnet

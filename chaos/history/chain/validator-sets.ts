@@ -49,6 +49,8 @@ export function termsOf(
     const height = highestHead(round) + 1
     const index = Math.max(0, eraIndexAt(eras, height))
     const era = eras[index] ?? first
+    // The height may lie in a gap between two eras, as 12 does if one is known up to 10 and the next begins at 15.
+    // Either set may then have to sign it, so the term has the later one, and the earlier one in `orEarlier`.
     const { weights } = (height > era.toHeight && eras[index + 1]) || era
     const orEarlier = weights === era.weights ? undefined : era.weights
     const last = starts.at(-1)

@@ -39,7 +39,8 @@ export function haltsOf(record: RunRecord, faults: readonly CompiledFault[]): Ha
   const heights = [...new Set(faults.flatMap(fault => haltHeightOf(fault, record) ?? []))].sort((a, b) => a - b)
   if (heights.length === 0) return []
   const answered = record.samples.flatMap(({ node, at, status }) => (status ? { node, at, status } : []))
-  // Nothing is a halt while the chain is far below its height. A node may have halted just before the run.
+  // For each height, this is the time until which the whole chain was still far below it, so that no exit or problem
+  // can be a halt. It is 0 if the first sample is already near, because a node may have halted just before the run.
   const farUntil = heights.map(height => {
     const near = answered.findIndex(({ status }) => status.head.height >= height - unseenBlocks(record.testnet))
     return near === 0 ? 0 : (answered[near]?.at ?? Infinity) - SPELL_MS
@@ -54,7 +55,8 @@ export function haltsOf(record: RunRecord, faults: readonly CompiledFault[]): Ha
       const seen = { answers, swaps, willStartAgain: upgrades.length > 0 }
       const sign = signs.find(each => each.at >= since && showsHalt(each, seen, height, record.testnet))
       if (!sign) continue
-      // A release that ends gives no answers while it shuts down.
+      // A client gives no answers while it shuts down. So a halt that shows as an exit begins at the last answer, if
+      // the node had reached its last block by then.
       const last = answers.findLast(({ at }) => at <= sign.at)
       const from = sign.isEnd && last && last.status.head.height >= height - 1 ? last.at : sign.at
       const top = highestHaltedHead(height, record.testnet)
@@ -62,6 +64,8 @@ export function haltsOf(record: RunRecord, faults: readonly CompiledFault[]): Ha
       const declared = upgrades.find(({ traits }) => traits.halt?.backWithinMs)
       const swap = swaps.find(each => each.from >= sign.at)
       const backWithinMs = declared?.traits.halt?.backWithinMs
+      // If the file declares that the node restarts by itself, the halt is limited to that time. Otherwise it lasts
+      // until the next swap, and a node that passed the height without a swap has not halted.
       if (declared && backWithinMs) {
         const to = Math.min(wentOnAt, from + backWithinMs)
         halts.push({ node, height, from, to, fault: declared.fault.name, restartsItself: true })
@@ -114,7 +118,7 @@ function climbsOf(
     const end = wipes[index]?.from ?? Infinity
     const answers = all.filter(({ at }) => wipe.to < at && at <= end)
     const swaps = allSwaps.filter(({ from }) => wipe.from < from && from <= end)
-    // A message of another build does not announce a halt.
+    // Only the signs of this climb count, and none during a swap, because those come from the other build.
     const isOwn = ({ at }: Sign): boolean =>
       wipe.from < at && at <= end && swaps.every(({ from, to }) => at <= from || at > to)
     return { node, answers, swaps, signs: signsOf(record, node, answers).filter(isOwn) }
@@ -151,7 +155,8 @@ const hitsOf = (
 
 /**
  * Returns whether a sign shows a halt at this height. It does if its text matches `haltMessage` and names the height,
- * or if it is a clean exit at one of the last two blocks.
+ * or if it is a clean exit at one of the last two blocks. A node whose head is well above the height has not halted.
+ * `willStartAgain` means that a fault upgrades the node at this height.
  */
 function showsHalt(
   sign: Sign,
@@ -171,7 +176,8 @@ function showsHalt(
   // It may have ended before a sample showed its last block. The data with which its next process starts then decides.
   const next = answers.find(({ status }) => status.startedAt > sign.at)?.status
   if (next) return (next.startedWith?.head.height ?? 0) >= height - 1
-  // A node that syncs may take any number of blocks between two samples. Its data can then show the halt only after it
-  // has got its next release.
+  // No later process has answered, so only the last sample is left. It is enough if that was near the height. A node
+  // that syncs may take any number of blocks between two samples, so a node that is due for an upgrade is assumed to
+  // have halted. Once it has started again, its data decides above.
   return head >= height - unseenBlocks(testnet) || willStartAgain
 }

@@ -13,10 +13,12 @@ export function readInterruptions(record: RunRecord): Interruption[] {
   return [...(record.interruptions ?? []), ...readExcusedEnds(record)].flatMap((each): Interruption[] => {
     const { node, from, change, takes, data } = each
     const known = nodes.find(other => other.name === node)
+    // It is no interruption when a node joins that the Testnet declares to join later.
     if (change === 'joined' && known?.joins) return []
     if (change && node === name && !known) return nodes.map(other => ({ ...each, node: other.name }))
     if (takes !== 'pod' || data === 'lost') return [each]
-    // A volume may have been deleted with its pod.
+    // The node has lost its pod. Its data counts as kept only if the platform says so and the next client did not start
+    // without data, because a volume may have been deleted with its pod.
     const found = findNextStart(record, node, from)?.data
     return [{ ...each, data: found !== 'none' && data === 'kept' ? 'kept' : 'lost' }]
   })
@@ -65,8 +67,9 @@ export function addressChangeAt(at: number, node: string, before: string, after:
 export const isAddressChange = ({ reasons }: Interruption): boolean => reasons[0]?.reason === MOVED
 
 /**
- * Returns whether an interruption makes a run an invalid test. Even a short one does, because a new process may hide a
- * hang.
+ * Returns whether an interruption makes a run an invalid test. Only a start that Trellis has asked for, and that the
+ * platform has completed, does not. Even a short interruption counts, because the restart may have ended a hang that
+ * the run should have found.
  */
 export const isDisturbance = ({ isRequested, to }: Interruption): boolean => !isRequested || to === null
 
@@ -77,6 +80,7 @@ export const beganInRecord = ({ phases }: RunRecord, { from }: Interruption): bo
 /** Returns interruptions as stops, so that every check knows when nodes were down and what they may have lost. */
 export const interruptionStops = (record: RunRecord, interruptions: readonly Interruption[]): ProcessStop[] =>
   interruptions
+    // Left out are nodes that kept running, and changes by a person that neither ended nor paused the process.
     .filter(({ isRunning }) => !isRunning)
     .filter(({ change, takes }) => takes || !change || change === 'paused')
     .map(({ node, from, to, takes, isRequested, data = 'kept' }) => ({

@@ -27,7 +27,8 @@ export function findLaunches(
   return stops.flatMap(({ node, how, from: endedAt, to: from }): LaunchWait[] => {
     const events = byNode.get(node)
     if (how === 'pause' || !events) return []
-    // A restart is dated when it is confirmed, which may be after the launch.
+    // A restart is dated when it is confirmed, which may be after the next launch. So the search for that launch begins
+    // at the exit of the old process.
     const exits = (record.exits ?? []).filter(exit => exit.node === node)
     const since = exits.findLast(({ at }) => at <= endedAt + CLOCK_MS)?.at ?? endedAt
     const to = findNextStart({ events }, node, Math.min(since, endedAt))?.launchedAt ?? Infinity

@@ -85,7 +85,10 @@ export function usageSeries(record: RunRecord): UsageSeries[] {
   ]
 }
 
-/** Returns one sentence for each figure that leaks. Those that grew by the largest factor come first. */
+/**
+ * Returns one sentence for each figure that leaks, for at most `MAX_LEAKS` figures. The clients' own metrics come last.
+ * Otherwise those that grew by the largest factor come first.
+ */
 export function findLeaks(history: RunHistory): { title: string; text: string }[] {
   const repeated = [...Map.groupBy(history.windows, ({ compiled }) => writtenName(compiled.fault))]
     .filter(([, windows]) => windows.length >= MIN_LEAK_REPETITIONS)

@@ -100,7 +100,8 @@ function progressAfter(
   { at, digests }: AnsweredRound,
   others: readonly NodeChain[],
 ): Partial<Newcomer> {
-  // Another node without a block may be waiting for a snapshot too.
+  // The newcomer is compared with nodes that have blocks, if there are any. Otherwise two nodes that both wait for a
+  // snapshot at height 0 would look caught up.
   const leaders = others.some(({ height }) => height > 0) ? others.filter(({ height }) => height > 0) : others
   const follows = leaders.some(other => blocksAbove(other, view.height) <= MAX_LAG_BLOCKS && sameChain(view, other))
   const process = required(digests.get(view.name), 'the status of node', view.name).startedAt

@@ -32,7 +32,7 @@ export function processLines(...histories: RunHistory[]): readonly string[] {
 export const processEntries = (history: RunHistory): { at: number; node: string; text: string; exit?: NodeExit }[] => [
   ...(history.record.exits ?? []).map(exit => ({ node: exit.node, at: exit.at, text: endLine(exit), exit })),
   ...clientStarts(history).map(({ node, event }) => ({ node, at: event.at, text: clientStartText(event) })),
-  // The ends are among the exits.
+  // Kills and stops are left out here, because the exits above already list them.
   ...history
     .events('process')
     .flatMap(({ node, event: { at, name, change } }) =>
@@ -90,7 +90,7 @@ export function crashText(history: RunHistory, { node, at, askedBy, reason, proc
 /** Quotes why the node has given no status since that time: how its process ended, or else its last error. */
 export function whySilent(history: RunHistory, node: string, since: number): string | undefined {
   const { record } = history
-  // A sidecar answers for a moment after its client has ended.
+  // A sidecar answers for a moment after its client has ended, so the exit may be a little before `since`.
   const exit = crashesOf(record).find(exit => exit.node === node && exit.at >= since - SPELL_MS)
   if (exit) return `${node} ${exit.reason} (${clockText(exit.at)})`
   const error = record.statusErrors?.findLast(other => other.node === node && other.at >= since)

@@ -35,7 +35,9 @@ export function stopsOf(record: RunRecord, compiled: ReadonlyMap<string, Compile
       if (traits.process === 'pause') return [{ ...stop, how: 'pause', to }]
       if (keepsNodesDead(traits))
         return [{ ...stop, how: 'kill', to: Math.min(to, startedAgain(record, node, at) ?? to) }]
-      // At the end of the fault, the node's own build starts again. A journal may stop before that is confirmed.
+      // The remaining faults restart the node. One that swaps its build (`replace`) restarts it a second time at its
+      // end, with the node's own build. If the journal stops before that is confirmed, the restart counts from when it
+      // was due.
       const dueAt = window.liftedAt ?? at + (fault.fault.durationMs ?? Infinity)
       const backAt = until ?? (ended === record.cutOffAt && dueAt <= ended ? dueAt : null)
       const back = traits.process === 'replace' && backAt !== null ? [{ ...stop, pid: null, from: backAt }] : []

@@ -59,9 +59,8 @@ export interface NodeTimeline {
   /** When a fault paused it, held one of its threads, or slowed its CPU or its disk. */
   readonly slowed: readonly TimeSpan[]
   /**
-   * When a failpoint held one of its threads, with the id of that failpoint. Until `noticedFrom`, a hold is shorter
-   * than the time between two polls, and a healthy client often pauses for that long. So only a longer hold explains
-   * anything.
+   * When a failpoint held one of its threads, with the id of that failpoint. `noticedFrom` is one poll after the hold
+   * began. A healthy client often pauses for that long, so a hold can explain a failure only from then on.
    */
   readonly heldThreads: readonly (TimeSpan & { readonly id: string; readonly noticedFrom: number })[]
   /**
@@ -120,6 +119,7 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
     windows(has).map(({ plannedStart, endedAt }) => ({ from: plannedStart, to: (endedAt ?? Infinity) + moreMs }))
   const hits = (has: TraitTest): number[] => windows(has).flatMap(({ hits = [] }) => ofNode(hits).map(({ at }) => at))
   const stops = ofNode(history.stops).sort((a, b) => a.from - b.from)
+  // A node with damaged files may exit until it is wiped. Without a wipe, that lasts until a new process has answered.
   const damages = hits(losing('integrity')).map(from => {
     const wipedAt = hits(losing('chain')).find(at => at > from)
     return { from, to: wipedAt ?? answers.find(({ status }) => status.startedAt > from)?.at ?? Infinity }
@@ -133,7 +133,8 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
     return { outage, from, to: answers.find(({ at }) => at > backAt + ENDING_MS)?.at ?? Infinity }
   })
   const outages = unserved.filter(({ outage }) => outage)
-  // A span does not include its end, and the old release may end in the very moment of its swap.
+  // Each span gets 1 ms more, because it does not include its end. A halted release may exit in the very moment in
+  // which it is swapped.
   const mayEnd = [...spans(losing('failed-writes'), ENDING_MS), ...damages, ...outages, ...ofNode(halts)].map(it => ({
     ...it,
     to: it.to + 1,
@@ -145,11 +146,13 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
   const processes = processesOf(answers, stops, allowed, mayEnd)
   // A node gives no answers from the beginning of its shutdown.
   const away = [...stops, ...exits.map(shutdownOf)]
-  // A new process starts a new stream of events, and so does a node that joins.
+  // A new process starts a new stream of events. A gap that ends around such a start is expected, and is left out of
+  // `eventGaps`. So is a gap from before the node joined.
   const reconnects = [...away, ...mayEnd].map(({ from, to }) => ({
     from,
     to: (answers.find(({ at }) => at > to + POLL_MS)?.at ?? Infinity) + SPELL_MS,
   }))
+  // A *consequence* is a process that ended by itself, because a fault kept it from another process of its node.
   const consequences = exits.flatMap(({ at, isConsequence }) =>
     isConsequence ? { from: at - ENDING_MS, to: at + 1 } : [],
   )
@@ -230,15 +233,16 @@ function processesOf(
     const { pid, startedAt, startedWith } = first.status
     if (!previous)
       return { pid, startedAt, cause: 'first', mayHaveLostData: false, mayLackBlocks: 0, answers: ofProcess }
-    // An end after the process's first answer is that process's own end. An end with its id can have started it only if
-    // all processes have the same id, as in pods.
+    // Returns how long after an end the process started.
     const delayAfter = ({ to }: TimeSpan): number => Math.max(0, startedAt - to)
-    // A busy supervisor may report an end after the next process has started, but it names the process that it has
-    // ended. A new container uses the same ids again, so only the first such end counts, and only until another process
-    // has that id.
+    // A busy supervisor may report an end only after the next process has started. Such a late end is still recognized,
+    // because it names the pid of the previous process. A new container uses the same pids again, so only the first end
+    // with that pid counts, and only until another process has that pid.
     const reuse = groups.slice(index).find(([answer]) => answer.status.pid === previous.status.pid)
     const reusedAt = reuse?.[0].status.startedAt ?? Infinity
     const named = ends.find(end => end.pid === previous.status.pid && end.from < reusedAt)
+    // The candidates are the ends before this process started, and `named`. An end with this process's own pid is
+    // probably its own end, so it is taken last. It is right only if all processes have one pid, as in pods.
     const [end] = ends
       .filter(end => end.from <= Math.min(startedAt + 2 * CLOCK_MS, first.at) || end === named)
       .sort((a, b) => Number(a.pid === pid) - Number(b.pid === pid) || delayAfter(a) - delayAfter(b))
@@ -251,6 +255,7 @@ function processesOf(
     )
     const mayHaveLostData = between.some(({ data }) => data === 'lost')
     const mayLackBlocks = between.reduce((sum, { losesBlocks = 0 }) => sum + losesBlocks, 0)
+    // By its first answer, a new process may have synced blocks. `startedWith` is put before it as a further answer.
     const chain = startedWith && chainOf(first.chain.name, [startedWith.head])
     const start = chain ? [{ ...first, chain, status: { ...first.status, ...startedWith } }] : []
     return { pid, startedAt, cause, mayHaveLostData, mayLackBlocks, answers: [...start, ...ofProcess] }
@@ -258,8 +263,9 @@ function processesOf(
 }
 
 /**
- * Returns the node's silences. A time without news counts only if the node was polled in it. A sidecar repeats its last
- * answer for a while, and states the age of that answer.
+ * Returns the node's silences. A time between two answers counts only if the node was polled in it. Either a round
+ * lacks its answer, or its sidecar has repeated an old answer. Such a repetition is dated by its age, so it has nearly
+ * the same time as the answer before it.
  */
 function silencesOf({ rounds, lastRoundAt }: RunHistory, answers: readonly NodeAnswer[], away: readonly TimeSpan[]) {
   return answers.flatMap(({ at: from, round, status }, index): Silence[] => {
@@ -269,7 +275,8 @@ function silencesOf({ rounds, lastRoundAt }: RunHistory, answers: readonly NodeA
     const wasAsked = (next?.round ?? rounds.length) > round + 1 || (previous && from - previous.at < CLOCK_MS)
     if (until - from <= SPELL_MS || !wasAsked) return []
     const restartedAt = next && next.status.startedAt !== status.startedAt ? next.status.startedAt : until
-    // A process can outlive the supervisor's answer, as in a pod that is being deleted.
+    // The silence ends at the next stop. A stop that was over up to `ENDING_MS` before this answer counts too, because
+    // a process may still answer after it was reported as ended, as in a pod that is being deleted.
     const stops = away.filter(({ to }) => to > Math.max(status.startedAt + POLL_MS, from - ENDING_MS))
     const to = Math.min(until, restartedAt, ...stops.map(stop => stop.from))
     return to - from > SPELL_MS ? [{ from, to, isOpen: to === lastRoundAt && !next }] : []

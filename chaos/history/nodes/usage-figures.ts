@@ -11,7 +11,7 @@ export type UsageSample = RunRecord['usage'][number]
 
 export const countedFigures = ['openFiles', 'sockets', 'threads'] as const
 
-/** Returns the nodes whose client runs outside of the processes that Trellis has started. */
+/** Returns the nodes whose client runs outside the processes that Trellis has started, so its usage is unknown. */
 export const nodesOutOfReach = ({ usage }: RunRecord): Set<string> =>
   new Set(usage.flatMap(({ node, isOutOfReach }) => (isOutOfReach ? node : [])))
 

@@ -15,7 +15,8 @@ const releasesOf = oncePerHistory(({ record }) => {
 })
 
 /**
- * Returns the versions that the node ran in this time, in order. A version that it did not report is an empty string.
+ * Returns the versions that the node ran in this time, in order. The first is an empty string if the node had reported
+ * no version by `from`.
  */
 export function versionsIn(history: RunHistory, node: string, from: number, to: number): string[] {
   const versions = releasesOf(history).get(node) ?? []

@@ -59,18 +59,23 @@ const calledFailed = oncePerHistory(history => {
   return new Set(lookups.map(({ id }) => workloadOf(history).log.find(id)))
 })
 
-/** Returns the effects that the sender of a transaction declared, as far as they hold for this execution. */
+/**
+ * Returns the effects that the sender of a transaction declared, or undefined if they may not hold for this execution.
+ */
 export function declaredEffects(history: RunHistory, block: TreeBlock, result: Result): Partial<Result> | undefined {
   const transaction = workloadOf(history).log.get(result.id)
   const { sends, executions } = transaction
   const send = sends.find(({ changes, events }) => changes || events)
-  // A failed transfer may have paid a fee, and a repeated transaction may have been skipped silently.
+  // A failed transaction that only sets keys has changed nothing. Any other may have paid a fee, so its effects are
+  // unknown.
   if (result.failure !== undefined) return send?.changes?.every(it => 'set' in it) ? { changes: [] } : undefined
   const isEarlier = (other: RecordedExecution): boolean => {
     if (other.result === result || other.result.failure !== undefined) return false
     const executedIn = blockTreeOf(history).find(other.block.hash)
     return !executedIn || buildsOn(block, executedIn)
   }
+  // The effects are also unknown if a lookup reported a failure, or if the transaction may have succeeded earlier on
+  // this branch, because a chain may skip a repetition silently.
   return executions.some(isEarlier) || calledFailed(history).has(transaction) ? undefined : send
 }
 
@@ -92,13 +97,15 @@ export class StateReplay {
     for (const key of keys) this.#versions.set(key, [])
     for (const block of this.#tree.blocks) {
       const before = this.#stretches.get(block.parent)
+      // A block continues the stretch of its parent. An unread block, or a transaction with unknown effects, may have
+      // changed any key, and so begins a new stretch.
       this.#stretches.set(block, (block.results && before) ?? new Map())
       for (const result of block.results?.transactions ?? []) {
         const shown = result.changes
         const declared = declaredEffects(history, block, result)?.changes
         if (!shown && !declared) this.#stretches.set(block, new Map())
         for (const change of shown ?? []) this.#applyChange(block, change, result.id)
-        // A wallet shows only the keys that it knows, and a team's program may have others.
+        // The block's results show only the keys that the wallet knows. For other keys, the declared effects count.
         for (const change of declared ?? [])
           if (!shown?.some(({ key }) => key === change.key)) this.#applyChange(block, change, result.id)
       }
@@ -143,7 +150,7 @@ export class StateReplay {
       'add' in change
         ? this.#stateAfterAdding(block, change)
         : { base: 'set' in change ? { value: change.set } : {}, added: 0n }
-    // No node may show the state in the middle of a block.
+    // Only the last state in a block is kept, because no node may show one from the middle of a block.
     if (versions.at(-1)?.block === block) versions.pop()
     versions.push({ base, added, by, block, height: block.height, stretch: this.#stretchOf(block) })
   }

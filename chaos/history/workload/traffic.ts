@@ -44,13 +44,15 @@ const transitsOf = oncePerHistory((history): Transit[] => {
   for (const transaction of log.sent) {
     const { start: sentAt, id } = firstSendOf(transaction)
     const accepted = transaction.sends.find(({ outcome }) => outcome === 'ok')
+    // If the transaction is in no block that was read, the height in the node's answer may name an unread block.
     const block = includedIn(transaction) ?? unreadAt.get(accepted?.height)
     if (!block && losers.has(transaction)) continue
-    // An answer with a height comes before the observer sees that block.
+    // Some nodes answer a send only once it is in a block, and give the height. That may be before a sample shows it.
     const answeredAt = accepted?.height !== undefined && (block || isInstant) ? accepted.end : Infinity
     const inclusion = Math.min(block?.seenAt ?? Infinity, answeredAt)
     const finality = isInstant ? inclusion : (block?.finalAt ?? Infinity)
-    // The transaction may be in the first unread block after it was sent.
+    // A transaction that was not found may be in the first unread block after it was sent. So it is known to have
+    // waited only until that block.
     const hiddenIn = block ? undefined : unread[lastIndexUpTo(unread, ({ seenAt }) => seenAt, sentAt) + 1]
     const isAwaited = inclusion < Infinity || (accepted && id !== undefined)
     const watchedUntil = isAwaited ? Math.min(history.ended, hiddenIn?.seenAt ?? Infinity) : undefined
@@ -68,7 +70,8 @@ function conflictLosers({ log, includedIn }: WorkloadHistory): Set<TransactionFa
     const { spends, isReplacement, start } = firstSendOf(transaction)
     const rivals = spends === undefined || isReplacement ? undefined : bySpent.get(spends)
     if (!rivals || !includedIn(transaction)) continue
-    // A transaction that no node accepted leaves its nonce to the next transaction, which is not a conflict.
+    // A rival has lost if a node accepted it, or if it was still being sent when the winner was. Otherwise it had
+    // already failed, and the workload only used its nonce again, which is not a conflict.
     for (const rival of rivals)
       if (rival.sends.some(({ outcome, end }) => outcome === 'ok' || end > start)) losers.add(rival)
     bySpent.delete(spends)
@@ -105,6 +108,7 @@ function waitsOf(transits: readonly Transit[], stage: WaitStage, endsAt: number)
   const percentile = (part: number) => {
     const rankIn = ({ length }: Float64Array): number => Math.ceil(part * length) - 1
     const ms = Math.max(0, required(all[rankIn(all)], 'the wait at percentile', part), due[rankIn(due)] ?? 0)
+    // The percentile is open if too few transactions have arrived within `ms` to fill its rank by themselves.
     return { ms: Math.round(ms), isOpen: (arrived[rankIn(due)] ?? Infinity) > ms }
   }
   const median = percentile(0.5)
@@ -127,7 +131,8 @@ const summarize = (transits: readonly Transit[], withFinality: boolean, endsAt =
 /** Returns the figures of the transactions that were sent in the spans. */
 export function trafficIn(history: RunHistory, spans: readonly TimeSpan[]) {
   const sent = transitsOf(history).filter(({ sentAt }) => isWithin(spans, sentAt))
-  // Relative limits compare with the time before the faults, so that must not include a wait which they caused.
+  // If the spans end at the first fault or with the run, the waits are cut off there. Relative limits compare with the
+  // time before the faults, so that time must not include a wait which the faults have prolonged.
   const endsAt = [history.injecting, history.ended].find(end => end === spans.at(-1)?.to)
   return summarize(sent, hasFinality(history), endsAt)
 }

@@ -46,11 +46,14 @@ export function transfersOf({ readings }: Pick<RouteRecord, 'readings'>): SeenTr
   for (const { at, transfers } of readings)
     for (const transfer of transfers) {
       const before = known.get(transfer.id)
+      // Only a transfer that the source chain has shown before can be gone. It keeps the time at which it disappeared.
       const missingSince = before?.sent === undefined ? before?.goneAt : at
       const goneAt = transfer.sent === undefined ? missingSince : undefined
       const overpaidAt = transfer.arrived.length + transfer.refunded.length > 1 ? (before?.overpaidAt ?? at) : undefined
       const takenBack = [...(before?.takenBack ?? [])]
       const timesOf = (kind: Payment): number[] => transfer[kind].map((_, index) => before?.paidAt[kind][index] ?? at)
+      // While a transfer is paid more than once, the payments that disappear are collected. When at most one is left,
+      // they become an entry of `takenBack`.
       if (before?.overpaidAt !== undefined) {
         const lost = losses.getOrInsert(transfer.id, [])
         for (const kind of payments)

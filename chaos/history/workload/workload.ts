@@ -74,11 +74,13 @@ function linkChain({ finalChain, blocks }: RunHistory, log: WorkloadLog): Map<st
   const heights = new Map(blocks.heights.entries().map(([hash, height]) => [hashKey(hash), height]))
   const children = Map.groupBy(log.blocks.values(), ({ parent }) => parent)
   let hash: string | undefined = hashKey(head)
+  // First climb from the head through the blocks that the workload has read since, for as long as they do not fork.
   for (let next = children.get(hash); next?.length === 1; next = children.get(hash)) {
-    // A node may name any parent, so the links can form a circle.
+    // A faulty node may name any parent, so the links can form a circle. Each link is therefore followed only once.
     children.delete(hash)
     hash = required(next[0], 'the child of block', hash).hash
   }
+  // Then walk down through the parents.
   for (let height = Infinity; hash !== undefined && height > 0 && !chain.has(hash); ) {
     const read = log.blocks.get(hash)
     height = Math.min(read?.height ?? heights.get(hash) ?? height, height - 1)
@@ -102,8 +104,10 @@ function datedChain(history: RunHistory, log: WorkloadLog): FinalChainBlock[] {
       note(seen, head.hash, at)
       note(final, finalized.hash, at)
     }
+  // Samples and events spell a hash as the client does, so each time is also stored under its `hashKey`.
   for (const times of [seen, final]) for (const [hash, at] of [...times]) note(times, hashKey(hash), at)
   const isInstant = history.record.testnet.finality === 'instant'
+  // A block was seen, and was final, no later than its descendants. So the earliest times are carried downwards.
   let seenAt = Infinity
   let finalAt = Infinity
   const newestFirst = [...linkChain(history, log)].map(([hash, height]) => {

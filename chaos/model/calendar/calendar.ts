@@ -5,8 +5,8 @@ import type { CalendarEntry } from '../../../api/testnet/calendar.ts'
 import { age, plural } from '../../../foundation/text/format.ts'
 
 /**
- * The margin around a boundary, in blocks. A chain halts at the block before one that it cannot make, and the effect of
- * a block may show only this many blocks later.
+ * The margin around a boundary, in blocks. If a chain cannot make the block at a boundary, its head stays below it. And
+ * a change in that block, such as a new validator set, may take effect only this many blocks later.
  */
 export const BOUNDARY_BLOCKS = 2
 

@@ -13,8 +13,8 @@ export const firstHaltOf = (testnet: TestnetFacts, faults: Faults): number =>
   Math.min(fixedHaltOf(testnet) ?? Infinity, ...faults.map(({ traits }) => traits.halt?.height ?? Infinity))
 
 /**
- * Returns whether a halt or a fork is at most `baselineBlocks` above this height. The wait for the steady state must
- * then end without its optional evidence.
+ * Returns whether a halt or a fork is at most `baselineBlocks` above this height. The runner must then stop collecting
+ * further blocks for its baseline, or the chain would pass that height before the faults begin.
  */
 export function isNearFixedHeight(height: number, testnet: TestnetFacts, faults: Faults): boolean {
   const forks = (testnet.calendar ?? []).flatMap(entry => {

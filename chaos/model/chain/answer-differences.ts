@@ -42,8 +42,8 @@ export function differencesOf(first: Pick<Compared, 'json'>, second: Pick<Compar
 }
 
 /**
- * Returns whether two answers may differ in this way. One build must always answer one kind of request in the same
- * form.
+ * Returns whether two answers may differ in this way. Values must never differ. A missing field or another notation is
+ * allowed only between different builds of a client, or different kinds of request.
  */
 export const isAllowed = ({ sort }: AnswerDifference, first: Compared, second: Compared): boolean =>
   sort !== 'value' && (first.build !== second.build || first.kind !== second.kind)

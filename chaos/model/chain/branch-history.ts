@@ -62,14 +62,17 @@ function fatesOf(samples: readonly BranchSample[]): Map<string, BranchFate> {
   for (const { branches, nodes } of samples) {
     for (const [node, name] of nodes) if (name !== undefined) last.set(node, name)
     for (const { name, colour } of branches) {
+      // A branch that nodes follow again is not abandoned. It keeps its last colour when its rivals are gone.
       colours.set(name, colour || (colours.get(name) ?? 0))
       abandoned.delete(name)
     }
+    // A branch is abandoned once no node was last seen on it, and all chains that nodes follow are its rivals.
     const held = new Set(last.values())
     for (const name of branches.flatMap(({ rivals }) => rivals))
       if (!held.has(name) && isExcluded(name, branches)) abandoned.add(name)
   }
   const latest = samples.findLast(({ branches }) => branches.length > 0)?.branches ?? []
+  // In the last sample, a branch has a colour only while some node is on a rival of it.
   const contested = new Set(latest.flatMap(({ name, colour, rivals }) => (colour ? [name, ...rivals] : rivals)))
   const winners = new Set(
     samples.flatMap(({ branches }) =>

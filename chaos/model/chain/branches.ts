@@ -85,6 +85,7 @@ export class BranchNames {
   of(views: readonly NodeChain[]): Branch[] {
     this.learn(views)
     const rootOf = (view: NodeChain) => (hasBlocks(view) ? this.#tree.rootOf(headHashOf(view)) : undefined)
+    // A *tip* is the newest root below a node's head. Nodes are grouped by the root that their tip is named after.
     const tips = relations(views.flatMap(view => rootOf(view) ?? []))
     const namesakes = new Map([...tips.keys()].map(tip => [tip, this.#namingRoot(tip, tips)]))
     const groups = Map.groupBy(views, view => {
@@ -127,7 +128,8 @@ export class BranchNames {
     })
     const chains = new Map([...byHead.keys()].map(hash => [hash, chainAt(hash)]))
     for (const { members } of headGroups([...chains.values()]).reverse()) {
-      // When the answers leave a gap, nodes that all come from one branch are taken to be still on it.
+      // A node may have advanced so far that its listed blocks do not link to the known ones. If all nodes of a group
+      // were on one root in the previous answers, their chain is assumed to continue that root.
       const heads = members.flatMap(hash => viewsAt(hash).flatMap(({ name }) => this.#heads.get(name) ?? []))
       const [before, other] = new Set(heads.flatMap(hash => this.#tree.rootOf(hash) ?? []))
       for (const hash of members.toReversed()) this.#tree.add(chainAt(hash), other ? undefined : before)
@@ -136,7 +138,11 @@ export class BranchNames {
     this.#heads = new Map(views.map(({ name, recent }) => [name, recent[0]]))
   }
 
-  /** Returns the root that a chain is named after; undefined for the trunk. */
+  /**
+   * Returns the root that a chain is named after; undefined for the trunk. A chain without a rival is named after its
+   * tip, unless that is only the oldest known block and never had a rival. A chain with a rival is named after its
+   * newest fork at which other nodes now go a different way, or whose other side reached `LASTING_BLOCKS`.
+   */
   #namingRoot(tip: Root, tips: ReadonlyMap<Root, Relation>): Root | undefined {
     const { lineage, hasRival, contested } = required(tips.get(tip), 'the relation of root', tip.hash)
     if (!hasRival) return tip.fork || this.#colours.get(tip) ? tip : undefined
@@ -146,6 +152,7 @@ export class BranchNames {
 
   /** Gives a colour to each root that has a rival. A root keeps its colour, and a new root gets the first free one. */
   #assignColours(related: ReadonlyMap<Root, Relation>): void {
+    // Each root moves to the end of the map, so that `dropOldest` drops those that no node has been on for longest.
     for (const root of related.keys()) {
       const colour = this.#colours.get(root) ?? 0
       this.#colours.delete(root)
@@ -153,6 +160,8 @@ export class BranchNames {
     }
     const roots = [...related].flatMap(([root, { hasRival }]) => (hasRival ? [root] : []))
     const free = new Set(Array.from({ length: BRANCH_COLOURS }, (_, index) => index + 1))
+    // `delete` reserves the colour of a root that has one. It fails for 0, and for a colour that another root has
+    // taken.
     const fresh = roots.filter(root => !free.delete(this.#colours.get(root) ?? 0))
     for (const root of fresh.sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1))) {
       const [colour = BRANCH_COLOURS] = free
@@ -172,11 +181,11 @@ const collator = new Intl.Collator('en', { numeric: true })
 
 /**
  * Names a branch after the hash of its root. Leading zeros are skipped, because with proof of work all hashes have
- * them.
+ * them. A `~` marks a root whose fork is not known, so that other observers may name the branch differently.
  */
 function nameOf({ hash, fork }: Root): string {
   const digits = hash.replace(/^(0x)?0*/, '')
-  // Short hashes other than hex usually count up at their end.
+  // A hex hash is named by its first digits. Other ids, such as plain numbers, often differ only at their end.
   const name = /^\d*[a-f][0-9a-f]*$/i.test(digits)
     ? digits.slice(0, NAME_CHARS)
     : shortHash(digits, NAME_CHARS).slice(-NAME_CHARS)
@@ -197,11 +206,13 @@ interface Relation {
 /** Returns how each of these roots is related to the others. */
 function relations(roots: readonly Root[]): Map<Root, Relation> {
   const lineages = new Map([...new Set(roots)].map(root => [root, lineageOf(root)]))
+  // For each root, this counts the lineages that contain it.
   const followers = new Map<Root, number>()
   for (const root of [...lineages.values()].flat()) followers.set(root, (followers.get(root) ?? 0) + 1)
   return new Map(
     [...lineages].map(([root, lineage]) => {
       const descendants = required(followers.get(root), 'the followers of root', root.hash) - 1
+      // The root, its ancestors and its descendants are on one chain. Any root that is left over is a rival.
       const hasRival = descendants + lineage.filter(it => lineages.has(it)).length < lineages.size
       const contested = lineage.find(it => it.fork?.some(other => other !== it && followers.has(other)))
       return [root, { lineage, isBehind: descendants > 0, hasRival, contested }]
@@ -217,7 +228,8 @@ function conflict(a: readonly Root[], b: readonly Root[]): boolean {
   const [newestB] = b
   if (!oldestA || !oldestB || !newestA || !newestB) return false
   if (oldestA === oldestB) return !b.includes(newestA) && !a.includes(newestB)
-  // Chains without a known common block differ wherever both are known.
+  // The lineages have no known block in common. If both have blocks at the same heights, those must differ. Heights at
+  // which blocks were dropped from the tree do not count, because a common block may have been among them.
   const lowest = Math.max(oldestA.height, oldestB.height, ...[...a, ...b].map(({ forgotten }) => forgotten + 1))
   return Math.min(oldestA.top, oldestB.top) > lowest
 }

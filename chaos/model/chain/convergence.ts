@@ -49,6 +49,7 @@ export function blocksAbove({ height: top, heights }: NodeChain, height: number)
   if (!heights || heights.length < 2 || height >= top) return top - height
   const lowest = required(heights.at(-1), 'the lowest height')
   if (height < lowest) return Math.ceil(((top - height) * (heights.length - 1)) / (top - lowest))
+  // A binary search finds the depth of the first block at or below the height, which is the number of blocks above it.
   let above = 0
   let atOrBelow = heights.length - 1
   while (atOrBelow - above > 1) {
@@ -162,8 +163,8 @@ export function isOneHead(round: SampleRound): boolean {
 }
 
 /**
- * Returns the nodes that are too many blocks behind another node. A node that was sampled earlier may lack the blocks
- * made since.
+ * Returns the nodes that are too many blocks behind another node. A node that was sampled earlier than the other may
+ * lack the blocks made in between, so it is allowed twice the number that usually come in that time.
  */
 export function nodesBehind({ views, blockIntervalMs }: Pick<SampleRound, 'views' | 'blockIntervalMs'>): string[] {
   const highest = Math.max(...views.map(({ height }) => height))

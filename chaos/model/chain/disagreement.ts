@@ -63,6 +63,7 @@ export function compareExecutions(all: readonly ExecutionAtNode[]): Omit<Disagre
   const fieldsAt = ({ transactions, fields }: ExecutionAtNode, index: number) =>
     index < 0 ? fields : transactions?.[index]?.fields
   const differingAt = (index: number): string[] => differingNames(withResults.map(each => fieldsAt(each, index) ?? {}))
+  // If no transaction differs, `index` is -1, and `fieldsAt` then gives the fields of the block itself.
   const index = transactions.findIndex((_, place) => differingAt(place).length > 0)
   const [field] = differingAt(index)
   return {

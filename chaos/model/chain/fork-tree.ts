@@ -59,14 +59,16 @@ export class ForkTree {
     if (head) return void this.#markRecentlyReported(head)
     const oldestKnown = recent.findLastIndex(hash => this.#blocks.has(hash))
     const known = this.#blocks.get(recent[oldestKnown] ?? '')
-    // The ancestors of a block that has a parent were added before, and may have been dropped since.
+    // The blocks are added upwards from `deepest`. If the oldest known one already has a parent, the blocks below it
+    // were added before and have been dropped since, so they are not added again.
     const deepest = known?.parent === undefined ? recent.length - 1 : oldestKnown
     const first = known?.root ?? (before && heightAtDepth(chain, deepest) > before.top ? before : undefined)
     let below: Block | undefined
     for (let depth = deepest; depth >= 0; depth--) {
       const hash = required(recent[depth], 'the block at depth', depth)
       const at = heightAtDepth(chain, depth)
-      // Where blocks were dropped, a fork would go unnoticed.
+      // A block is not linked at a height at which `trim` has dropped blocks of this root. A rival may have been among
+      // them, and the new block would then wrongly inherit the root of its parent.
       const parent =
         below?.height === heightAtDepth(chain, depth + 1) &&
         at > below.root.forgotten &&
@@ -117,6 +119,7 @@ export class ForkTree {
     child.parent = parent.hash
     parent.children.push(child.hash)
     if (child.root !== parent.root) this.#changeRoot(child, parent.root)
+    // The new child makes its parent a block with children, which can complete a fork after the grandparent.
     for (const block of [parent, this.#blocks.get(parent.parent ?? '')]) if (block) this.#markFork(block)
   }
 
@@ -138,6 +141,7 @@ export class ForkTree {
   #changeRoot(first: Block, root: Root): void {
     const old = first.root
     const blocks = [first]
+    // The list grows while it is read. A block with another root begins a later fork, which only gets a new `below`.
     for (const block of blocks) {
       const isOwn = block.root === old
       root.top = Math.max(root.top, isOwn ? block.height : block.root.top)
@@ -153,8 +157,8 @@ export class ForkTree {
 export function lineageOf(newest: Root): Root[] {
   const roots = [newest]
   for (let root = newest.below; root && roots.length < MAX_FORKS; root = root.below) roots.push(root)
-  // The oldest root is cut off from those below it. So are its rivals, because it refers to them, and they would keep
-  // all older forks in memory.
+  // A lineage ends after `MAX_FORKS` roots. The link below the oldest one is removed, so that older roots can be
+  // garbage collected. The other roots of its fork lose that link too, because they can be reached through `fork`.
   for (const root of required(roots.at(-1), 'the oldest root').fork ?? roots.slice(-1)) root.below = undefined
   return roots
 }

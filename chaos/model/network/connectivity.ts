@@ -23,7 +23,10 @@ export const cutUnder = (faults: readonly CompiledFault[], from: string, to: str
 /** Returns whether the fault blocks links completely. */
 const cutsLinks = ({ link: { drop, loss = 0 } }: CompiledFault): boolean => drop || loss >= 1
 
-/** Nodes with the same links, which can hear and be heard by the same nodes. */
+/**
+ * A class is a group of nodes with the same links, which can hear and be heard by the same nodes. A large testnet
+ * usually has few classes, so paths are searched between classes and not between nodes.
+ */
 interface NodeClass {
   readonly members: readonly [string, ...string[]]
   readonly relays: boolean
@@ -99,6 +102,7 @@ export class Reachability {
   /** Returns the cut links of the node as a text, which is equal for nodes with the same cuts. */
   #cutsOf(name: string): string {
     if (this.#cuts.length === 0) return ''
+    // Each other node gets one digit: 1 if its traffic to this node is cut, 2 for the other direction, 3 for both.
     const cuts = this.#names.map(other => +cutUnder(this.#cuts, other, name) + 2 * +cutUnder(this.#cuts, name, other))
     return cuts.join('')
   }
@@ -111,6 +115,7 @@ export class Reachability {
     const senders = linkedTo(listening, this.#classes, (listener, other) => this.#canSendDirectly(other, listener))
     const heard = new Set(senders.flatMap(({ members }) => members))
     for (const [twin, validator] of this.#twins) if (heard.has(twin)) heard.add(validator)
+    // The listening class hears all senders. Those that it can also reach are in a cycle with it, and share the set.
     const forwarding = listening.relays ? senders.filter(({ relays }) => relays) : []
     for (const each of linkedTo(listening, forwarding, (sender, other) => this.#canSendDirectly(sender, other)))
       each.heard = heard

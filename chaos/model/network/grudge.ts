@@ -22,6 +22,7 @@ export const drops = (grudge: Grudge, from: string, to: string): boolean => grud
 export function grudgeBetween(sides: readonly (readonly string[])[], direction: Direction = 'both'): Grudge {
   const grudge = new Map<string, Set<string>>()
   for (const [mine, side] of sides.entries()) {
+    // With `in`, the first side hears no other side. With `out`, each other side hears only itself.
     const deaf = direction === 'both' || (direction === 'in') === (mine === 0)
     const others = sides.flatMap((other, index) => (index === mine ? [] : other))
     for (const node of side) grudge.set(node, new Set(deaf ? others : []))

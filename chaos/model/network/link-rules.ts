@@ -43,7 +43,8 @@ export interface CompiledFault<Action = ActionValues> extends Cut {
 export const actsOnLinks = ({ link }: CompiledFault): boolean => !isOpen(link)
 
 /**
- * Returns a copy of the fault that keeps its times and does nothing. It stands for the fault where that does not apply.
+ * Returns a copy of the fault that keeps its times and does nothing. Nodes and services have separate histories, and in
+ * each of them such a copy stands for a fault that hits the other kind.
  */
 export const withoutAction = ({ fault, traits, isOnServices, outage }: CompiledFault): CompiledFault => ({
   fault,
@@ -121,6 +122,7 @@ export function rowsOf(
   const { link } = compiled
   const rows = new Map<string, LinkRow>()
   const { oneProcess } = compiled.traits
+  // A cut between two processes of one node drops the packets at the ports that they share.
   if (oneProcess?.does === 'cut')
     for (const node of nodes.filter(({ name }) => compiled.selected.has(name))) {
       const cut = { link: { drop: true }, peers: peersAcross(node, oneProcess) }
@@ -144,6 +146,7 @@ export function rowsOf(
   for (const { name } of all) {
     // A service has links only to the nodes that it uses.
     const peers = compiled.isOnServices ? all.filter(peer => isUsed(name, peer.name) || isUsed(peer.name, name)) : all
+    // `linkUnder` returns the fault's own `link` object exactly for the links that the fault is aimed at.
     const to = peers.filter(peer => peer.name !== name && linkUnder(compiled, name, peer.name) === link)
     const from = link.drop ? peers.filter(peer => peer.name !== name && linkUnder(compiled, peer.name, name).drop) : []
     const classes: LinkClass[] = [

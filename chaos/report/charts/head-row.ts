@@ -41,7 +41,8 @@ export function HeadRow({ node, runs, y, axis, stalls = [], reserved = [] }: Hea
   const { x } = axis
   const taken = [...reserved]
   const chips: ComponentChildren[] = []
-  // The name also shows where a branch begins that has the colour of the branch before it.
+  // Each bar gets a *chip*, a label with the name of its branch, if there is room. Two branches in a row may have the
+  // same colour, and then only the name shows where the second begins.
   for (const { from, to, branch } of runs) {
     if (!branch || branch.name === TRUNK) continue
     const room = freeParts([x(from), x(to)], taken).find(part => widthOf(part) >= NAME_WIDTH)

@@ -65,6 +65,7 @@ export function networkLayout(
 
 /** Places equal discs around the middle of the rectangle, and shrinks them until they do not overlap. */
 function largestDiscs(count: number, width: number, height: number): { centres: Spot[]; radius: number } {
+  // The first disc is half a step before the top. Two discs in a tall rectangle stand one above the other instead.
   const first = count === 2 && width < height ? 0 : -Math.PI / count
   const angles = Array.from({ length: count }, (_, index) => first + (2 * Math.PI * index) / count)
   const across = spread(angles.map(Math.sin))
@@ -100,5 +101,6 @@ function inUnitDisc(index: number, count: number): Spot {
   return { x: distance * Math.sin(angle), y: -distance * Math.cos(angle) }
 }
 
+/** Returns roughly the least distance between `count` nodes in a disc of radius 1. */
 const unitSpacing = (count: number): number =>
   count <= MAX_RING ? 2 * RING * Math.sin(Math.PI / Math.max(2, count)) : (1.6 * SPIRAL) / Math.sqrt(count)

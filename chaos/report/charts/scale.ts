@@ -41,6 +41,7 @@ export function ticks(from: number, to: number, count: number): number[] {
   if (!(rough > 0)) return [from]
   const step = roundStep(rough)
   const list: number[] = []
+  // The small margin keeps the last tick when floating-point sums overshoot.
   for (let value = Math.ceil(from / step) * step; value <= to + step / 1e6; value += step)
     list.push(Math.round(value / step) * step)
   return list

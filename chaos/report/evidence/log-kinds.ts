@@ -76,7 +76,8 @@ function continued(entry: LogEntry, at: number, line: string): LogEntry | undefi
   if (at - entry.at > MAX_ENTRY.ms || entry.text.length > MAX_ENTRY.chars) return undefined
   const text = `${entry.text}\n${line}`
   if (/^(?:\s|$)/.test(line) || TRACE_LINE.test(line)) return { ...entry, text }
-  // Python names the exception after its frames, and Rust the reason of a panic after its place.
+  // An error that ends with a colon takes the next unindented line into its headline. That is the exception after
+  // Python's `Traceback (most recent call last):`, or the reason after Rust's `panicked at src/main.rs:7:5:`.
   if (!entry.headline.endsWith(':') || !isErrorLevel(entry.level)) return undefined
   const headline = `${entry.headline} ${line}`
   return { ...entry, text, headline, kind: readLogMessage(headline).kind }

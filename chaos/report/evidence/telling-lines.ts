@@ -33,6 +33,7 @@ export function tellingLines(
   const rare = ranked
     .filter(kind => isNamed(kind) && kind.nodes.length === 1)
     .sort((a, b) => a.count - b.count || distance(a) - distance(b))
+  // The first `shown` places go to the rarest kinds, up to half of them, and then to the best ranked of the others.
   const first = new Set([...new Set([...rare.slice(0, shown / 2), ...ranked])].slice(0, shown))
   return ranked.sort((a, b) => Number(first.has(b)) - Number(first.has(a)))
 }

@@ -35,7 +35,10 @@ const MAX_FRAMES = 128
 const GOROUTINE = /^goroutine \d+ [^[]*\[([^,\]]+)(?:, (\d+) minutes)?/
 const GO_CALL = /^(?:created by (\S+).*|(\S+)\([^()]*\))$/
 const GO_PLACE = /^\t(?:.*\/)?([^/]+\/[^/]+:\d+)(?: |$)/
-/** Only a dump after a signal has these frames, and the goroutines that consist of them. */
+/**
+ * This matches the frames of Go's own runtime. Only a dump after a signal has them, so they are left out, and with them
+ * the goroutines that have no other frames.
+ */
 const OF_GO_RUNTIME = /^(?:created by )?(?:runtime\.|internal\/|unique\.)/
 const NAMED_THREAD = /^"(.*)" (.*)$/
 const JVM_STATE = /^\s+java\.lang\.Thread\.State: (.+)/
@@ -115,11 +118,13 @@ function readDump(text: string): { threads: Thread[]; notes: string[] } {
     else if (named) thread = begin(named[1], named[2])
     else if (line === '') thread = undefined
     else if (thread?.name !== undefined) {
+      // A named thread is in the JVM's format. The ids of its locks are removed, so that equal stacks match.
       thread.state = JVM_STATE.exec(line)?.[1] ?? thread.state
       const [, call, lock] = FRAME.exec(line) ?? []
       const frame = call ?? lock?.replace(/ +<[^>]*>/, '')
       if (frame) thread.frames.push(frame)
     } else if (thread) {
+      // Go writes each frame in two lines: first the call, and then its file and line.
       const place = GO_PLACE.exec(line)?.[1]
       if (place && goCall && !OF_GO_RUNTIME.test(goCall)) thread.frames.push(`${goCall} (${place})`)
       if (line.includes('stack unavailable')) thread.frames.push(line.trim())
@@ -127,6 +132,7 @@ function readDump(text: string): { threads: Thread[]; notes: string[] } {
       goCall = creator ? `created by ${creator}` : (call ?? goCall)
     }
   }
+  // Threads without frames are dropped, and so is the goroutine that writes the dump.
   const isOwn = ({ frames }: Thread): boolean => frames.length > 0 && !frames[0]?.startsWith('runtime/pprof.')
   return { threads: threads.filter(isOwn).map(each => ({ ...each, frames: each.frames.slice(0, MAX_FRAMES) })), notes }
 }

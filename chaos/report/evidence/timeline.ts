@@ -57,7 +57,7 @@ export function runTimelineOf(
   const entries: RunEntry[] = [
     ...record.phases.map(({ phase, at }) => ({ at, kind: 'phase', text: phases[phase] })),
     ...record.windows.flatMap(window => faultEntries(history, window)),
-    // The figures of a verdict on several chains are not those of this one.
+    // A verdict on several chains has no time of the heal for this chain alone, so its findings are not passed on.
     ...healEntries(history, record.others ? { ...verdict, findings: [] } : verdict),
     ...nodeEntries(history),
     ...others.flatMap(entriesOfOther),
@@ -94,6 +94,7 @@ function nodeEntries(history: RunHistory): RunEntry[] {
     ...statusEntries(history),
     ...record.events.flatMap(({ node, event }) => {
       const level = event.kind === 'alarm' && event.name !== TRANSACTION_PANIC_ALARM && { level: 'error' as const }
+      // Starts are left out, because `processLifeEntries` lists them.
       return event.kind === 'start' ? [] : { at: event.at, node, kind: event.kind, text: textOf(event), ...level }
     }),
   ]

@@ -38,7 +38,10 @@ export function comparisonHtml(comparison: Comparison): string {
   )
 }
 
-/** The path may come from a file that another machine wrote, so it must not become the address of another site. */
+/**
+ * The path may come from a file that another machine wrote. It is encoded and made relative, so that the link cannot
+ * lead to another site.
+ */
 const ReportLink = ({ path }: { path: string }) =>
   h('a', { href: `./${path.split('/').map(encodeURIComponent).join('/')}` }, 'report')
 

@@ -59,8 +59,8 @@ export function verdictHtml(
   const timelineSection = h(TimelineSection, { history, timeline })
   const newKinds = timeline.hasLogs && h(NewKindsSection, { history, timeline })
   const findings = h(FindingsSection, { verdict })
-  // The nodes of the other testnets are named TESTNET/NODE. Without such a node the index is 0, which is the run's
-  // own testnet.
+  // The chart of the testnet with the first node of the deciding finding is shown first. The nodes of the other
+  // testnets are named TESTNET/NODE. Without such a node the index is 0, which is the run's own testnet.
   const failingIndex = 1 + others.findIndex(other => deciding?.nodes?.[0]?.startsWith(`${other.record.testnet.name}/`))
 
   // The reader of a failure looks for its cause, and the reader of a pass for its figures.

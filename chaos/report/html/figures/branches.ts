@@ -7,6 +7,7 @@ import { BranchNames, branchByNode } from '../../../model/chain/branches.ts'
 
 export function branchesOf({ rounds, ended }: RunHistory): BranchHistory {
   const names = new BranchNames(Number.POSITIVE_INFINITY)
+  // All forks are learned first, so that a branch has its final name from its first block on.
   for (const { views } of rounds) names.learn(views)
   const samples = rounds.map(({ at, views, silent }) => {
     const branches = names.of(views)

@@ -55,6 +55,8 @@ export function blockDelays({ events, blocks, newcomers, began, injecting }: Run
     const { madeAt } = required(blocks.known.get(event.hash), 'block', event.hash)
     const newcomer = newcomers.get(node)
     const followsAt = newcomer ? (newcomer.followsAt ?? Number.POSITIVE_INFINITY) : began
+    // A node was catching up if the block is older than the run or than the node's joining, or if the node synced it
+    // before the faults.
     const isCatchingUp = madeAt < followsAt || (event.from.startsWith('sync:') && event.at < injecting)
     const isTimed =
       event.from !== 'self' && event.from !== UNSEEN && !isCatchingUp && madeAt >= time.from && event.at < time.to

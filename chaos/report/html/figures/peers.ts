@@ -8,8 +8,8 @@ import type { ChartPoint } from '../../charts/lines.ts'
 
 /**
  * Returns how many pairs of nodes were connected across a partition, with a point at every change. It returns null if
- * no node reported such a connection. A partition only holds back the bytes of a connection, which stays open until its
- * ends close it.
+ * no node reported such a connection. A partition blocks the traffic of a connection but does not close it, so the
+ * connection counts until both nodes report that it is closed.
  */
 export function connectionsAcross(history: RunHistory): ChartPoint[] | null {
   const { events, nodeOf } = history
