@@ -31,6 +31,7 @@ export function cometbftApiWithAccounts(parts: ChainApiParts): ChainApi {
         const { last_block_height: height } = (await askCometbft(target, 'abci_info')).response
         if (!height) throw new Error('the application has no state yet')
         const { code, value } = (await askCometbft(target, 'abci_query', STAKING_PARAMETERS)).response
+        // An application that does not answer the staking query is not built with the SDK, so it has no bank transfers.
         if (code !== 0 || !value?.length) return required(comet.wallet, "CometBFT's wallet")(load)
         const { network: chainId } = (await askCometbft(target, 'status')).node_info
         const facts = { chainId, denoms: [QueryParamsResponse.decode(value).params.bondDenom] as const }

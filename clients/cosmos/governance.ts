@@ -46,7 +46,8 @@ export function cosmosGovernance(parts: ChainApiParts, target: ApiTarget, facts:
         throw new Error(`a vote takes ${span(votingMs)}: shorten ${PERIOD_FIELD}, or raise \`upgrade.within\``)
       const { address: authority } = await upgrades.Authority()
       const head = (await askCometbft(target, 'status')).sync_info.latest_block_height
-      // A validator that has a quorum by itself waits for no votes, so its blocks come faster than configured.
+      // The upgrade height must still be ahead when the vote ends, so it assumes the fastest blocks. A validator that
+      // has a quorum by itself waits for no votes, so its blocks come faster than configured.
       const unopposedMs = Math.max(commitTimeoutMs(genesis.blockIntervalMs), genesis.blockIntervalMs / 2)
       const fastestMs = Math.min(blockIntervalMs, unopposedMs)
       const height = wanted ?? head + Math.ceil((votingMs + MARGIN.ms) / fastestMs) + MARGIN.blocks
@@ -54,6 +55,7 @@ export function cosmosGovernance(parts: ChainApiParts, target: ApiTarget, facts:
       const upgrade = { authority, plan: { name: plan, height: String(height) } }
       const messages = [{ '@type': '/cosmos.upgrade.v1beta1.MsgSoftwareUpgrade', ...upgrade }]
       const title = `Upgrade to ${plan}`
+      // The chain assigns the proposal's id later, so `proposal` recognizes it by this mark in its summary.
       const mark = randomUUID()
       const file = join(dataDir, `proposal-${plan}.json`)
       await writeFile(file, JSON.stringify({ messages, deposit, title, summary: `${title} (${mark})` }))
@@ -67,7 +69,8 @@ export function cosmosGovernance(parts: ChainApiParts, target: ApiTarget, facts:
       const { proposals } = await governance.Proposals(NEWEST_PROPOSALS)
       const proposal = proposals.find(({ summary }) => summary.includes(mark))
       if (proposal) return stateOfProposal(proposal)
-      // The index may be off or may have lost the block, so it only explains why there is no proposal.
+      // The proposal is not on the chain. Its transaction is looked up only to learn whether it has failed. A lookup
+      // without a result proves nothing, because the node's index may be off or may have lost the block.
       const hash = Uint8Array.fromHex(transaction).toBase64()
       const { code, log } = (await askCometbft(target, 'tx', { hash }).catch(() => undefined))?.tx_result ?? {}
       return code ? { state: 'failed', reason: `was refused with code ${code}: ${log}` } : { state: 'pending' }

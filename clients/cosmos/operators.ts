@@ -38,8 +38,8 @@ export class Operators {
   readonly #target: ApiTarget
   readonly #facts: ChainFacts
   /**
-   * These are the flags for the fee. A fee that a refusal names is kept, because each try starts the program, and votes
-   * have a deadline.
+   * The flags for the fee. Once a refusal has named the required fee, later transactions pay it from their first try. A
+   * second try would start the program again, and a vote could miss the voting period.
    */
   #fee: readonly string[]
 

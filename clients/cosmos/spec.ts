@@ -109,8 +109,8 @@ export const toleratedDowntimeFor = (signedShare: number): string | undefined =>
   signedShare >= 0 && signedShare <= 1 ? `${Number((100 - 100 * signedShare).toFixed(6))}%` : undefined
 
 /**
- * Returns a period that is a parameter of a module. The SDK writes a duration in seconds with an `s`, and blocks
- * in quotes.
+ * Returns a period that is a parameter of a module. The SDK writes a duration as `"600s"`, and a number of blocks as
+ * `"100"`.
  */
 function parameter(
   module: string,
@@ -170,7 +170,7 @@ const { staking, slashing } = USUAL_PARAMETERS
 const periods: PeriodSpecs = {
   unbonding: parameter('staking', 'unbonding_time', staking.unbonding_time, { short: '60s' }),
   voting: parameter('gov', 'voting_period', `${VOTING_SECONDS}s`),
-  // A validator is then jailed for the seventh block that it misses.
+  // A validator must sign half of the window, so with the short window of 12 it is jailed for its seventh miss.
   'signing-window': parameter('slashing', 'signed_blocks_window', slashing.signed_blocks_window, {
     short: 12,
     least: 10,

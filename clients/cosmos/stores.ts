@@ -1,4 +1,5 @@
-// Reads the root of each module's store. The proof for any key of a store ends with the proof of that root (ICS 23).
+// Reads the root of each module's store. No query returns these roots, but the proof for any key of a store ends with
+// the proof that the store's root is part of the app hash (ICS 23).
 
 import { CommitmentProof } from 'cosmjs-types/cosmos/ics23/v1/proofs'
 import { QueryModuleVersionsResponse } from 'cosmjs-types/cosmos/upgrade/v1beta1/query'

@@ -22,7 +22,8 @@ const SIMULATED_GAS = ['--gas', 'auto', '--gas-adjustment', '2']
 /** These errors of the simulation can go away with a later block. */
 const PASSING_ERRORS = /sequence mismatch|signature verification failed|still jailed/
 /**
- * A new operator gets another operator's funds divided by this number, which is twice the stake of the largest weight.
+ * A new operator gets the funds of a genesis operator divided by this number. That is about twice the stake of the
+ * largest weight.
  */
 const FUNDS_DIVISOR = 500n
 const POLL_MS = 200
@@ -59,6 +60,7 @@ export class CosmosValidators {
       return await this.#moveStake(node, address, -BigInt(own.delegationResponse?.balance.amount ?? 0))
     }
     await this.#moveStake(node, address, tokens - BigInt(validator.tokens))
+    // A validator that has left is jailed, and can unjail only after a block has its new stake.
     if (!validator.jailed) return
     await waitUntil('its stake', async () => BigInt((await this.#validatorAt(address))?.tokens ?? 0) === tokens)
     await this.#send(node, ['slashing', 'unjail'])

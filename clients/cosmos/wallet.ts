@@ -130,10 +130,12 @@ class CosmosWallet implements Wallet {
       cursors.set(account, next)
       const message = {
         fromAddress: this.#addressAt(account),
+        // The recipient rotates through all other accounts.
         toAddress: this.#addressAt((account + 1 + (serial % Math.max(1, count - 1))) % count),
         amount: [{ denom: this.#followed.denom, amount: String(amount) }],
       }
-      // Without a memo, two equal transfers with one sequence would be one transaction.
+      // The memo makes each transfer unique. Without it, a transfer that reuses the sequence of a lost one could have
+      // the same bytes, and so the same id.
       const memo = `${run}-${serial}`.padEnd(payloadBytes, '.')
       const sign = required(this.#signers[account], 'the signer of account', account)
       const bytes = await sign({ chainId, accountNumber, sequence, message, fee, memo })
@@ -169,8 +171,8 @@ class CosmosWallet implements Wallet {
     const { block, transactions } = executed
     const { txs_results: results, ...blockEvents } = executed.results
     if ((results?.length ?? 0) !== transactions.length) return null
-    // No transaction explains a payment by the block itself, such as the end of an unbonding, so a replay must
-    // stop here.
+    // The block itself may change a followed balance, for example when an unbonding ends. The judge replays only
+    // transactions, and would then expect a wrong balance, so such a block has no results.
     if (Object.values(blockEvents).some(events => changesBalances(events, this.#followed))) return null
     const executions = transactions.map((bytes, index) => {
       const result = required(results?.[index], 'the result of transaction', index)

@@ -51,8 +51,8 @@ const stateNames: Readonly<Record<string, (params: unknown[]) => string>> = {
 }
 
 /**
- * Every client has these fields in every kind of answer. So an answer that lacks one has lost a value, and is not just
- * brief.
+ * Every client has these fields in every kind of answer, so they default to null. The comparison forgives a field that
+ * one client or method leaves out, but not a null in place of a value.
  */
 const standardFields = {
   receipt: nulls(
@@ -195,8 +195,9 @@ function partsOfReceipts(asked: unknown, receipts: readonly Receipt[]): Compared
 type LogFilter = Partial<Record<'address' | 'fromBlock' | 'toBlock' | 'blockHash', string>>
 
 /**
- * Returns the logs by block. A filter by address comes from the workload, whose newest blocks the node may not have
- * indexed yet, so only blocks with logs count for it.
+ * Returns the logs by block. The survey asks for all logs of one block, so an empty answer is compared too. The
+ * workload asks for the logs of an address in a range, whose newest blocks the node may not have indexed yet. So of its
+ * answer, only the blocks that have logs are compared.
  */
 function partsOfLogs({ address, fromBlock, blockHash }: LogFilter, logs: readonly Receipt[]): ComparedPart[] {
   if (blockHash) return [{ name: 'the logs (by block hash)', value: logs, hash: blockHash }]
@@ -232,8 +233,8 @@ async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, send: S
   ])
   const { miner, transactions = [] } = (block ?? {}) as Partial<Block>
   /**
-   * Asks by a transaction's id. The answer is compared only with others that name the same block, so the name of that
-   * block is compared separately.
+   * Asks by a transaction's id. `partsOf` files the answer under the block that it names. Two answers that name
+   * different blocks would never be compared, so the block's hash is compared separately.
    */
   async function askById(kind: string, id: string): Promise<void> {
     const answer = await survey.ask({ kind, isKept: true, isById: true }, () => send(kind, [id]))
@@ -248,7 +249,8 @@ async function askAbout({ hash, height }: BlockRef, survey: BlockSurvey, send: S
       askRecent('eth_getStorageAt', recipient, quantity(height % COUNTER_SLOTS), tag),
       askRecent('eth_call', { data: readingCode(recipient) }, tag),
     ])
-  // A transaction that the chain has added by itself may have no receipt, and its id may recur.
+  // A transaction that the chain has added by itself may have no receipt, and its id may recur. It has no signature, so
+  // only transactions whose `r` is not zero are asked about.
   const signed = [...(transactions as Transaction[]).entries()].filter(([, { r }]) => /^0x0*[^0]/.test(r ?? ''))
   const asked = itemsToAsk(signed, height).flatMap(([index, { hash: id, from, to }]) => {
     return [

@@ -31,8 +31,8 @@ const blockSchema = z.object({
 const poolSchema = z.object({ pending: z.coerce.number(), queued: z.coerce.number() })
 type Block = z.infer<typeof blockSchema> & { readonly raw: RawBlock }
 /**
- * Each validator of a chain with signed headers has one vote, and so has a validator that Trellis knows only from its
- * group.
+ * The weight that is reported for each validator, because on a chain with signed headers all have one vote. It equals
+ * the default weight of a group, which a validator has when only the Testnet describes it.
  */
 const VOTE_WEIGHT = builtInSettings.weight
 
@@ -43,7 +43,7 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
   const findValidator = validatorFinder(config, (...keys) =>
     keys.filter(key => PUBLIC_KEY.test(key)).map(derivedAddress),
   )
-  // A field that the file replaces need not be standard.
+  // If the Testnet has its own expression for a block's time, the standard `timestamp` may be missing or malformed.
   const schema = client.speaks?.block?.time ? blockSchema.extend({ timestamp: ethereumNumber.catch(0) }) : blockSchema
   let about: { readonly version: string; readonly chainId: string | undefined } | undefined
   let showsPool = true
@@ -85,7 +85,8 @@ export function ethereumApi({ config, connections }: ChainApiParts): ChainApi {
   /** Reads the validator set at a new head, and updates `known` and `areKeysOurs`. */
   async function followValidators({ raw, hash, number }: Block): Promise<void> {
     if (hash === known?.hash || number === 0) return
-    // A chain that halts right after a vote shows the new set in no header.
+    // The set for the next block is preferred to the one in the head's header. If the chain halts right after a vote,
+    // no header ever shows the new set.
     const next = await validators.listAfter(raw)
     const keys = (next ?? (await validators.listAt(raw)))?.map(address => findValidator(address) ?? address).sort()
     const members = keys?.map(key => ({ key, weight: VOTE_WEIGHT }))

@@ -57,7 +57,10 @@ export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
   const { genesis, genesisHash } = config
   const ask = beaconRequests(config.client)
   const work = new Map<string, ValidatorWork>()
-  /** These three are set at the first answer and not before, so that a wipe of the data comes first. */
+  /**
+   * These three are set when the client first answers. `known` reads its blocks from the client's data folder, and any
+   * earlier it could read blocks that a wipe is about to delete.
+   */
   let facts: BeaconFacts
   let known: CountedBlocks
   let validators: BeaconValidators

@@ -156,8 +156,9 @@ export class BeaconValidators {
   }
 
   /**
-   * Returns the participation in an epoch if this block completes its count. Blocks take the votes of an epoch until
-   * the next epoch ends, so the first block after that does.
+   * Returns the participation in the epoch whose count this block closes, if there is one. Blocks may include votes for
+   * epoch 5 until epoch 6 ends. So the first block after epoch 6 reads the count of epoch 5 from the state of its
+   * parent.
    */
   async #participationAt(block: CountedBlock): Promise<Participation | undefined> {
     const { slotsPerEpoch, timeOf, ownerOf } = this.#chain

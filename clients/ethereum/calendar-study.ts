@@ -14,7 +14,10 @@ import {
 import { beaconRequests, decimal, withData } from './beacon-requests.ts'
 import { EthereumRpc, ethereumBlock, ethereumNumber, unlessRefused } from './rpc.ts'
 
-/** A genesis that is younger than this is assumed to be made anew at each start of the user's project. */
+/**
+ * A genesis that is younger than this is assumed to be made anew at each start of the user's project. The times of its
+ * forks then change with each start, so they are left out.
+ */
 const FRESH_GENESIS_MS = 3_600_000
 /** The sections of a chain config that have an epoch. */
 const ENGINES = ['clique', 'qbft', 'ibft2', 'ibft', 'istanbul']

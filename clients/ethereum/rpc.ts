@@ -32,8 +32,8 @@ export const ethereumBlock = z.object({
 })
 
 /**
- * These are the codes for a server error, a timeout and an internal error. They say nothing about a block, so they
- * count as no answer.
+ * These are the codes for a server error, a timeout and an internal error. On the engine port they say nothing about
+ * the block, so they count as no answer there.
  */
 const OWN_FAILURES = new Set([-32000, -32002, -32603])
 

@@ -12,9 +12,9 @@ export const GETH_PIVOT_BLOCKS = 64
 export const LATER_FORKS = ['prague', 'osaka', 'bpo1', 'bpo2'] as const
 
 /**
- * Returns a fork that a calendar can put off, and the later ones with it. geth knows forks only by time. So one at a
- * height gets the time of the genesis plus a second for each block, and the node gives the blocks below it these times
- * (ADR 21).
+ * Returns a fork that a calendar can postpone, together with all later forks. geth knows forks only by time. So a fork
+ * at height H gets the time of the genesis plus H seconds, and the node dates the blocks below it one second apart (ADR
+ * 21).
  */
 const fork = (name: (typeof LATER_FORKS)[number], short?: number): PeriodSpec => ({
   field: 'at',
@@ -41,10 +41,10 @@ export const gethExecution: ExecutionSpec = {
   oldest: { version: 'v1.17.1', why: 'this release lacks `testing_buildBlockV1`, with which Trellis builds blocks' },
   // At about this height, a block above `GETH_PIVOT_BLOCKS` is final.
   firstSnapshotHeight: 80,
-  // A final block is up to three intervals old, and geth asks for a state that is older still. Its peers keep only 128
-  // states.
+  // A snap sync downloads the state 64 blocks below a final block, which is up to three intervals old. Peers keep only
+  // 128 states, and 64 + 3 * 16 stays within that.
   maxCheckpointInterval: 16,
-  // The faults of a run begin at about height 30.
+  // The faults of a run begin at about height 30, so the short heights 48 and 64 put these forks after their start.
   periods: { prague: fork('prague', 48), osaka: fork('osaka', 64), bpo1: fork('bpo1'), bpo2: fork('bpo2') },
 }
 

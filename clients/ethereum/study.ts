@@ -25,7 +25,7 @@ const blockSchema = z.looseObject({ hash: z.string(), number: z.string(), miner:
 
 /** The documentation of each tool prints these keys. */
 const publicKeys: Readonly<Record<string, readonly string[]>> = {
-  // Applications use the first accounts.
+  // The keys are tried from the last one on, to leave the first accounts to applications.
   'Hardhat and Anvil': developerKeys.toReversed(),
   Besu: [
     'ae6ae8e5ccbfb04590405997ee2d52d2b330726137b875053c36d94e974d162f',
@@ -58,7 +58,8 @@ async function readConsensus(node: ObservedNode, count: number): Promise<Consens
   const seen = { producers, validators: await validators.listAtOrBefore(head) }
   const { consensus } = (await validators.sealOf(head)) ?? {}
   const certain = { ...seen, evidence: `the headers are those of ${consensus}`, isCertain: true }
-  // The quorum of these two is ceil(2n/3). The clients of the first IBFT differ from each other in that.
+  // The quorum of these two is ceil(2n/3), so exactly two thirds are enough. For the first IBFT that depends on the
+  // client.
   const acceptsTwoThirds = consensus === 'QBFT' || consensus === 'IBFT 2.0'
   if (consensus && consensus !== 'Clique') return { ...certain, kind: 'bft', acceptsTwoThirds }
   // Some chains seal their blocks as Clique does, and have their own rule for finality.

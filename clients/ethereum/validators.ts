@@ -47,7 +47,7 @@ export class EthereumValidators {
     if (seal || !hasCliqueForm(block)) return seal
     if (this.#isClique === undefined) {
       const [genesis, first] = await Promise.all([this.#blockAt('0x0'), this.#blockAt('0x1')])
-      // A chain at its genesis cannot show more than the form.
+      // Without block 1 there is no signature to check, so a genesis in the form of Clique is taken as Clique.
       if (!first) return genesis?.hash === block.hash ? readCliqueSeal(block) : undefined
       this.#isClique = isClique(genesis, first)
     }
@@ -65,7 +65,8 @@ export class EthereumValidators {
   async listAt(block: RawBlock): Promise<readonly string[] | undefined> {
     const seal = await this.sealOf(block)
     if (!seal) return undefined
-    // Clique lists its signers only at checkpoints. A node that missed one would seem to keep an old set.
+    // Clique's headers list the signers only at checkpoints, so the API is always asked. Otherwise a node whose
+    // checkpoint the observer has missed would seem to keep an old set.
     return seal.consensus !== 'Clique' && seal.validators.length > 0 ? seal.validators : await this.listAfter(block)
   }
 

@@ -29,8 +29,9 @@ export const PUBLIC_KEY = /^[0-9a-f]{64}$/
 export const derivedAddress = (publicKey: string): string => ethereumAddress(nodeKey(publicKey))
 
 /**
- * Returns the address with which a node seals. A chain uses either `{validator.key.secp256k1}` or `{key.secp256k1}` for
- * all of them.
+ * Returns the address with which a node seals. Unless the address is known, it is derived from the node's validator key
+ * (`{validator.key.secp256k1}`) or from its network key (`{key.secp256k1}`). A chain uses the same kind for all nodes,
+ * and `members`, the present validators, show which.
  */
 export function sealerAddress(config: ObservedNode, node: string, members: readonly string[]): string {
   const key = validatorKeyOf(config, node)

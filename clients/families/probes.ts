@@ -21,8 +21,8 @@ export interface ApiProbe {
 }
 
 /**
- * The probes are in the order of their precedence. A consensus client comes before its execution client, because blocks
- * travel over its links.
+ * The probes are in the order of their precedence. If a node has both a consensus client and an execution client, the
+ * former counts, because blocks travel between consensus clients.
  */
 export const apiProbes: readonly ApiProbe[] = [
   {

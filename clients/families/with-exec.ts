@@ -14,7 +14,8 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   const { hasOtherApplication, ...rest } = base
   const ports = Object.entries(exec.ports ?? {}).map(([name, port]) => ({ name, ...parsePort(port) }))
   const udp = ports.flatMap(({ name, isUdp }) => (isUdp ? [name] : []))
-  // In a pod the heal begins while a restarted client still shuts down.
+  // The heal gets this extra time for a restart. It includes the stop, because in a pod the heal begins while the old
+  // client still shuts down.
   const startMs = milliseconds(exec.startTimeout ?? '0s') + milliseconds(exec.stopTimeout ?? '0s')
   const sideCommands = exec.processes?.map(({ command }) => command) ?? []
   const commands = [
@@ -35,6 +36,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
   const { accounts, closedMethods, endpoints: fileEndpoints = {} } = exec
   // The processes of a node control each other through these ports, as through an engine port or that of a signer.
   const innerPorts = exec.processes?.flatMap(({ listens, connects }) => [listens ?? [], connects ?? []].flat()) ?? []
+  // Each port of the file gets an endpoint for applications, unless it has one of these other uses.
   const takenPorts = [
     ...Object.keys(base.ports),
     ...udp,
@@ -59,7 +61,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     ...rest,
     ...(hasOtherApplication && !sendsTransactions(exec) && { hasOtherApplication }),
     ...(exec.setup && { hasSetup: true }),
-    // An absent validator stays in such a set, because only another member can change it.
+    // With `rejoinArgs`, only another member changes the set, as in etcd. So no validator is removed for its absence.
     ...(exec.validators?.rejoinArgs && { keepsAbsentValidators: () => true }),
     ...(exec.produce && { isTriggered: true }),
     ...(hasCoins && { chainId: regtestCoins.chainId, accounts: regtestCoins.accounts }),

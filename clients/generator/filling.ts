@@ -7,8 +7,8 @@ import type { FillerReport, FillerRequest } from '../../api/workload/generator.t
 import type { SendResult } from '../../api/workload/operations.ts'
 
 /**
- * For each target, this many blocks' worth of heavy transactions are kept waiting. That is also about how long the
- * chain needs to drain them.
+ * The *target* of the fault is to fill the blocks or the mempool. For each, this many blocks' worth of heavy
+ * transactions are kept waiting. That is also about how many blocks the chain needs to drain them.
  */
 const BACKLOG_BLOCKS = { blocks: 3, mempool: 15 }
 /** Where it can, a family makes its heavy transactions so large that about this many fill a block. */
@@ -84,7 +84,7 @@ export class FillerBacklog {
     const state = await this.#filler.read()
     const report: FillerReport = { ...this.#advanceTo(state), signed: 0, waiting: 0 }
     if (report.hasLeftSome && !(await this.#confirmHeld(this.#waiting[0]))) report.hasLeftSome = false
-    // Each weight has its own time, so that a slow machine gets to the light ones too.
+    // Heavy and light transactions each have their own time limit, so that a slow machine gets to the light ones too.
     for (const isHeavy of [true, false]) {
       const endsAt = performance.now() + TURN_MS
       while (!report.isPoolFull && report.refusal === undefined && performance.now() < endsAt) {
@@ -114,7 +114,7 @@ export class FillerBacklog {
   async #confirmHeld(filler: WaitingFiller | undefined): Promise<boolean> {
     if (!filler) return false
     const [answer] = await this.#filler.submit([filler.raw])
-    // CometBFT says that its mempool is full before it looks for the transaction.
+    // A full mempool counts too, because CometBFT reports that before it checks whether it has the transaction.
     if (answer?.isPoolFull || IS_KNOWN.test(answer?.reason ?? '')) return true
     for (const each of this.#waiting) each.takenAt = undefined
     return false
@@ -133,10 +133,11 @@ export class FillerBacklog {
 
     const isStalled = executed.length === 0 && state.height >= this.#movedAt + STALL_BLOCKS
     if (executed.length > 0 || isStalled) this.#movedAt = state.height
+    // The node is assumed to have the first `kept` waiting transactions, and gets the others again.
     const kept = isStalled ? 0 : Math.max(0, (state.nextInPool ?? Infinity) - state.next)
     for (const lost of this.#waiting.slice(kept)) lost.takenAt = undefined
-    // A transaction that came during the last block does not count, because it may not have reached the producer in
-    // time.
+    // Blocks were full if they took some filler and left some waiting. A transaction that came during the last block
+    // does not count as left, because it may not have reached the producer in time.
     const hasLeftSome = executed.length > 0 && (this.#waiting[0]?.takenAt ?? Infinity) < state.height - 1
     return { executed: executed.length, ...(hasLeftSome && { hasLeftSome }) }
   }

@@ -57,8 +57,8 @@ export class ApiRequests {
   readonly #notReady: string | undefined
 
   /**
-   * `notReady` is the expression that tests every answer. It has no default for a standard API, because there it fits
-   * only one of the requests.
+   * `notReady` is the expression that tests every answer. By default that is the file's `api.notReady`, but not for a
+   * standard API. There the expression is written for the status request alone, whose caller passes it in.
    */
   constructor(client: ApiClient, notReady = client.speaks?.standard ? undefined : client.speaks?.notReady) {
     this.#target = apiTargetOf(client)
@@ -143,7 +143,8 @@ export class ApiRequests {
       const isAbsent = absent ? await holds(`${field}.absent`, absent) : looksAbsent
       if (isAbsent) throw new AbsentItem(answered())
     }
-    // A client may add its routes only when it has loaded its chain, so this is no ContractError.
+    // A client may answer 404 until it has loaded its chain. So for the head a 404 does not prove a mistake in the
+    // file, and is no ContractError.
     if (status === NOT_FOUND && field === 'api.head' && !WRONG_CALLS.includes(Object(error).code))
       throw new Error(`exec.${field}: ${answered()}; unless it is still starting, correct the request, or \`api.url\``)
     const isNoCall = !hasFailed && value === undefined

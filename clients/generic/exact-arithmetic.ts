@@ -1,6 +1,6 @@
 // The functions with which a JSONata expression computes with whole numbers of any size
-// (docs/guides/json-apis.md#large-numbers). JSONata takes a large integer for an object, which suits `=`, `in`, `&` and
-// `$string`. rounding-guard.ts refuses all other uses.
+// (docs/guides/json-apis.md#large-numbers). An integer above 2^53 is kept as an object with its digits. JSONata's `=`,
+// `in`, `&` and `$string` handle that object correctly, and rounding-guard.ts refuses all other uses.
 import type { Expression } from 'jsonata'
 import { exactInteger, exactNumber, isLargeInteger, parseExactJson } from '../../foundation/json/exact-json.ts'
 import { loadJsonata } from '../../foundation/json/load-jsonata.cjs'
@@ -38,7 +38,10 @@ function readNumber(value: unknown): unknown {
 /** A double is sure to keep this many decimal digits. */
 const MAX_EXACT_DIGITS = 15
 
-/** Reads a number without rounding it. The decimals of a Cosmos chain have 18 digits after the point. */
+/**
+ * Reads a number, and throws if a fraction would be rounded. That happens with the decimals of a Cosmos chain, which
+ * have 18 digits after the point.
+ */
 function readOperand(value: unknown): unknown {
   const number = readNumber(value)
   const { digits = '', afterPoint = '' } = (typeof value === 'string' && splitDecimal(value)) || {}

@@ -62,8 +62,9 @@ export function execApi(parts: ChainApiParts, { name: source, ask, whyNoTransact
   let shownTime: ClientTime | undefined
 
   /**
-   * Returns what an answer shows of the client's clock: its `now`, or the time of a new block of its own validator.
-   * Trellis sends an unknown program no request of its own.
+   * Returns what an answer shows of the client's clock: its `now`, or else the time of a new block that this node has
+   * made, which was read from the clock since the previous request. Trellis knows no request for the time of an unknown
+   * program.
    */
   function timeIn({ now, blocks }: ClientAnswer, askedAt: number): ClientTime | undefined {
     const ownBlock = blocks.findLast(

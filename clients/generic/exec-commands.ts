@@ -23,7 +23,10 @@ interface Place extends Pick<ChainApiParts, 'node'> {
     readonly dataDir: string
     readonly client: Pick<ChainApiParts['config']['client'], 'env' | 'entrypoint'>
   }
-  /** Whether the command opens the client's data, so that a later power loss must know of its writes. */
+  /**
+   * Whether the tracer follows the command's writes, so that a later power loss can undo them. That is needed if the
+   * command opens the client's data.
+   */
   readonly isTraced?: boolean
 }
 

@@ -25,8 +25,8 @@ export function execProduce(parts: ChainApiParts): Produce {
 }
 
 /**
- * Returns the hash in a value that is a hash, or a list that ends with one. Any other text does no harm, because no
- * block has it as its hash.
+ * Returns the hash in a value that is a hash, or a list that ends with one. A word such as `ok` passes as a hash too,
+ * which does no harm, because it matches no block.
  */
 const hashIn = (value: unknown): string | undefined => hashSchema.safeParse([value].flat().at(-1)).data
 

@@ -13,8 +13,8 @@ import { commandRunner } from './exec-commands.ts'
 export function execValidators(parts: ChainApiParts, usual: ChainApi['changeValidator']): ChainApi['changeValidator'] {
   const { client } = parts.config
   const requests = new ApiRequests(client)
-  // A member never answers a request that it has passed to a leader which is gone. So the limit is short, and the
-  // request is repeated.
+  // `rejoinArgs` means a cluster such as etcd, whose members pass the request to their leader. If that leader is gone,
+  // the request is never answered. So the limit is short, and the runner repeats the request.
   const withinMs = client.validators?.rejoinArgs ? QUERY_WITHIN_MS : CHANGE_WITHIN_MS
   return async request => {
     const { change, weight, node: target } = request

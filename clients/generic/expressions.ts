@@ -90,6 +90,7 @@ function clockFunctions(aheadMs: number) {
  */
 export async function evaluate(evaluation: Evaluation, requests: RequestFunctions, aheadMs = 0): Promise<unknown> {
   const { text, input, variables } = evaluation
+  // The errors of requests are noted, so that they pass through and are not reported as mistakes in the expression.
   const failures = new Set<unknown>()
   const noted = (error: unknown): never => {
     failures.add(error)

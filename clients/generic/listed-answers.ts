@@ -14,7 +14,8 @@ export function listedAnswers(client: ApiClient): ApiSurvey {
       for (const [name, { value: text, kept = true, ...request }] of Object.entries(client.speaks?.compare ?? {})) {
         const field = `api.compare.${name}`
         const answer = await survey.ask({ kind: field, isKept: kept, isListed: true }, async () => {
-          // Only the judge can tell a wrong request from a node that fails a right one.
+          // The error loses its advice to correct the request, because the node may be at fault. Only the judge, which
+          // sees the answers of all nodes, can tell.
           const { value: input, request: sent } = await requests.send(field, request, { variables }).catch(error => {
             throw new Error(requestErrorText(error), { cause: error })
           })

@@ -41,8 +41,8 @@ export class ListedResults {
   }
 
   /**
-   * Returns the results of a block, or null if it is unknown. Those of a reverted block come from memory, because a
-   * client is asked by height.
+   * Returns the results of a block, or null if it is unknown. A client is asked by height, so it cannot return a
+   * reverted block. Such a block is found only if it is still in the cache.
    */
   async of(wanted: BlockRef): Promise<BlockResults | null> {
     const isFresh = (): boolean => Date.now() - (this.#known.get(wanted.hash)?.at ?? 0) < FRESH_MS

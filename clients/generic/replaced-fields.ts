@@ -68,7 +68,11 @@ export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainAp
   /** Returns a block of the standard reader with the fields that `api.block` maps. */
   const replaceIn = async (usual: ClientBlock) => replace(usual, fields.block(await readBlock(usual)), block)
 
-  /** Returns the final block in the notation of the reader. A later request may have named one above the head. */
+  /**
+   * Returns the block that the file's `finalized` names, with its hash written as the standard reader writes it. If the
+   * two hashes are of different blocks, the named one is kept. The height is capped at the head `top`, because the
+   * file's request came later, and may name a newer block.
+   */
   async function finalBlock(named: Partial<BlockRef> = {}, top: BlockRef): Promise<BlockRef | undefined> {
     const height = Math.min(named.height ?? 0, top.height)
     if (height === 0) return undefined
@@ -82,8 +86,8 @@ export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainAp
   return {
     ...api,
     async head(onAnswer) {
-      // Readiness is checked first, because a client that has only just become ready could still have shown an old
-      // head.
+      // Readiness is checked before the head. Otherwise a client could show an old head while it starts, become ready
+      // between the two requests, and have that head accepted.
       if (notReady)
         await new ApiRequests(client, notReady).send(
           'api.head',

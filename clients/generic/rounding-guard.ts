@@ -58,6 +58,8 @@ export function guardAgainstRounding(expression: Expression): void {
     // A number in brackets is a position, but an object there would select everything.
     if (filters.has(part) && isOrLists(result, isLargeInteger))
       throw new Error('a number above 2^53 is no position in a list; to filter by it, use $compare(a, b) > 0')
+    // A large integer is an object with its digits in a field. `*`, `**` and functions such as `$keys` would look
+    // inside that object.
     const readsInput =
       type === 'wildcard' || (readsFields(part) && part.arguments?.every(each => each.type === 'lambda'))
     const readsDigits =

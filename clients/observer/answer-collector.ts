@@ -26,13 +26,13 @@ const WANTED_MS = 60_000
 /** A call begins no further block after this time, so that it ends within the runner's limit. */
 const SURVEY_MS = 2_000
 /**
- * Unused room for answers is saved up to this size, for the many lookups after a heal. A response must hold three times
- * as much.
+ * Each call of the runner grants room for `maxChars` characters of answers. Unused room is saved up to this size, for
+ * the many lookups after a heal. A response of the sidecar must be able to hold three times as much.
  */
 const SAVED_CHARS = 3 * 1_024 * 1_024
 /**
- * A block this far below the head counts as settled. A reorg of this depth does not go unseen, and the judge compares
- * nothing at a height that had two blocks.
+ * An answer that names only a height is accepted if that height is this far below the head. If a reorg goes that deep,
+ * the observer sees it, and the judge compares nothing at a height that had two blocks.
  */
 const DEEP_BLOCKS = 5
 const SCRIPT = /\.([cm]?[jt]s|py|rb|sh)$/
@@ -132,7 +132,7 @@ export class AnswerCollector {
       add: (kind, request, part) => this.#add(kind, () => request, part, { ...this.#currentMoment(), open }),
     }
     const sources = this.#parts.api().surveys ?? []
-    // A question that builds on an answer which is not standard is left out.
+    // A survey throws if it cannot derive its next question from a malformed answer. That question is left out.
     await Promise.allSettled(sources.map(source => source.survey({ hash, height }, survey)))
     this.#open = undefined
     if ((await this.#hashAt(height)) !== hash) return undefined
@@ -170,8 +170,8 @@ export class AnswerCollector {
     const whole = JSON.stringify(part.value) ?? 'null'
     const isLarge = whole.length > MAX_ANSWER_CHARS
     const json = isLarge ? JSON.stringify({ sha256: digest('sha256', whole) }) : whole
-    // A digest is compared only within one build and kind of request, because it hides whether a difference is only one
-    // of notation.
+    // A digest gets the build and the kind of request into its name, so that it is compared only with the like. Two
+    // builds may write the same value differently, and their digests would not show that this is harmless.
     const named = isLarge ? `${part.name}, as ${this.#buildName()} gives it for ${kind}` : part.name
     const { open, ...subject } = place
     const answer = {
@@ -187,7 +187,11 @@ export class AnswerCollector {
     list.push(answer)
   }
 
-  /** Returns the block that a part is about; undefined if it names only a height whose block may have changed. */
+  /**
+   * Returns the block that a part is about, and the `open` block if the part must wait for its confirmation. A part
+   * that names only a height counts if blocks are final immediately, or if that height is being asked about, final or
+   * deep. Otherwise the block there may have changed, and the result is undefined.
+   */
   #placeOf({ hash, height: named }: ComparedPart, moment: Moment) {
     // A faulty node may give any number.
     const height = named !== undefined && Number.isSafeInteger(named) && named > 0 ? named : undefined

@@ -30,7 +30,9 @@ export function apiTargetOf({ host, api, speaks = {}, direct, inPod, isSelected,
   const target = { url, headers, tls, cookieFile, onCall, isOurs: isSelected ?? host !== undefined }
   const place = direct && !inPod ? new URL(url) : undefined
   if (!place || !LOOPBACK_HOSTS.includes(place.hostname)) return target
-  // That loopback is in the node's namespace, where its sidecar forwards to it (clients/sidecar/network/loopback.ts).
+  // The client listens on the loopback of its own network namespace, which cannot be reached from here. So the request
+  // goes to the node's address, where a forwarder passes it on (clients/sidecar/network/loopback.ts), and keeps its
+  // Host header.
   const written = place.host
   place.hostname = required(host, "the client's host")
   return { ...target, url: place.href, headers: { host: written, ...headers } }
@@ -60,8 +62,8 @@ export function readCredentials({ url, headers, cookieFile, tls = {}, isOurs }: 
 }
 
 /**
- * These options accept any name in the certificate. The context keeps such connections apart in an agent's pool, so
- * that no request which demands a name reuses one.
+ * These options accept any name in the certificate. `sessionIdContext` makes the HTTPS agent pool such connections
+ * separately, so that a request which does verify the name never reuses one.
  */
 const anyName: ConnectionOptions = { checkServerIdentity: () => undefined, sessionIdContext: 'any name' }
 

@@ -31,9 +31,10 @@ export class AttachedObserver {
    * node still answers.
    */
   async confirmSilence(hasEnded: boolean): Promise<boolean> {
-    // Meanwhile, its last answer must not look like a new one.
+    // The node's last answer is expired first, so that samples taken during this wait do not show it as new.
     if (!hasEnded) this.observer.watch.expire()
-    // No later sample can disprove a restart, so one lost request must not count as an end.
+    // An end needs two unanswered requests in a row. It makes the observer forget the node, which later answers cannot
+    // undo, so one lost request must not count.
     const answers = async (): Promise<boolean> =>
       (await this.#isAnswering()) || (hasEnded && (await this.#isAnswering()))
     for (const deadline = Date.now() + SILENT_WITHIN_MS; await answers(); await pause(RETRY_MS))

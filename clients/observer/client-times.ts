@@ -22,7 +22,8 @@ export function clockShown(
   { time, stepMs, from, to }: ClientTime,
   offsetMs: number,
 ): 'skewed' | 'unskewed' | undefined {
-  // No time is read before it was written. One more millisecond allows for rounding.
+  // For a clock with this offset, the age is how long before `from` the client must have read it. It is infinite if the
+  // client would have read it after `to`. One more millisecond allows for rounding.
   const ageWith = (offset: number): number =>
     time - offset > to + 1 ? Number.POSITIVE_INFINITY : Math.max(0, from - (time - offset + stepMs))
   const skewed = ageWith(offsetMs)

@@ -33,8 +33,8 @@ const POLL_JITTER_MS = 300
 const FIRST_ANSWER_MS = 5_000
 const FIRST_POLL_EVERY_MS = 200
 /**
- * After a reported block, the next poll waits this long. So the next block usually causes it, even if that block is a
- * little late.
+ * After a client has reported a block, the timer for the next poll is this long. With a block every second, the next
+ * report then starts the poll before the timer does, even if that block is a little late.
  */
 const POLL_AFTER_BLOCK_MS = 1_500
 /** After a `refresh`, a client is polled every `everyMs` for `lastsMs`. */
@@ -47,8 +47,8 @@ const PEERS_EVERY_MS = 5_000
 /** The status lists this many recent blocks. */
 const LISTED_BLOCKS = 64
 /**
- * One request asks for at most this many blocks. A client that catches up is asked several times, and its height is
- * right in between.
+ * One request asks for at most this many blocks. For a client that catches up, the shown head advances after each
+ * request.
  */
 const BLOCKS_AT_ONCE = 40
 /**
@@ -363,17 +363,20 @@ export class ClientWatch {
     this.startedWith ??= { head, finalized }
     this.firstAnsweredAt ??= headAt
     this.#firstAnswer.resolve()
-    // A lower finalized block is stored immediately, so that it shows even if the rest of the poll fails.
+    // If the client has lost final blocks, the lower finalized block is stored immediately, so that the loss shows even
+    // if the rest of the poll fails. If its head has fallen below the block that it calls final, only that head counts
+    // as kept.
     const kept = finalized && height < Math.min(finalized.height, this.head?.height ?? 0) ? head : finalized
-    // A client may count a block that it has failed to store, as CometBFT does. It then names no head, but has
-    // lost nothing.
+    // CometBFT may report the height of a block that it has failed to store. It then names neither a head nor a final
+    // block, which must not look like a loss of its chain.
     const hasOnlyCounted = !head && height >= (this.head?.height ?? 1)
     if (!hasOnlyCounted && (kept?.height ?? 0) < (this.finalized?.height ?? 0)) this.finalized = kept
     const isNew = hash !== undefined && hash !== this.head?.hash
     if (isNew) await this.#followHead(height)
     // A client that catches up may prune these blocks before they are read. It must not be shown at its genesis.
     if (isNew && !this.head) throw new Error(`it serves no block up to its head at height ${height}`)
-    // btcd shows such heads for a moment during a reorg. If it lasts, the blocks above must not be shown as its chain.
+    // btcd shows a lower head for a moment during a reorg. The poll fails, so that if this lasts, the node falls silent
+    // and is not shown with blocks that it no longer has.
     if (this.head && height < this.head.height)
       throw new ShorterChain(`its chain shrank from ${this.head.height} to ${height} blocks`)
     this.#headAt = headAt
@@ -428,8 +431,8 @@ export class ClientWatch {
     for (let next = from, due = from; next <= to && !this.#ended.signal.aborted; ) {
       const blocks = await this.#readBatch(next, to)
       if (blocks.length === 0) {
-        // A client that prunes its oldest block during each search would escape every search, so the second miss skips
-        // half of the range.
+        // The client has pruned `next`, so a binary search finds its oldest block. It may prune that one too before it
+        // is read, again and again. So the second miss in a row skips half of the range.
         next = hasSearched
           ? next + Math.ceil((to + 1 - next) / 2)
           : await firstWhere(next + 1, to + 1, async height => (await this.#firstFrom(height, to)) !== undefined)
@@ -438,6 +441,7 @@ export class ClientWatch {
       }
       hasSearched = false
       const first = firstOf(blocks)
+      // The batch begins above the expected height. Pruning explains that only if the block below is gone too.
       if (first.height > due && due > 1 && first.parent !== this.head?.hash) {
         const below = await this.#hashAt(due - 1)
         if (below !== undefined && below !== first.parent)
@@ -485,7 +489,8 @@ export class ClientWatch {
     const found = await this.#firstFrom(kept.height, height)
     if (!found || found.parent === kept.hash) return false
     if (found.height === kept.height) return found.hash !== kept.hash
-    // The height is a gap, and not pruned, if the chain goes on below it.
+    // The client has no block at this height. If it still has lower blocks, pruning is not the cause: its chain skips
+    // the height, so the kept block was reverted.
     const isParentBelow = this.#chain.some(block => block.hash === found.parent && block.height < kept.height)
     return isParentBelow || (await this.#firstFrom(1, kept.height)) !== undefined
   }
@@ -571,7 +576,7 @@ export class ClientWatch {
       const stated = chainTime === undefined ? undefined : trueTimeOf(this.#parts.jumps?.(), chainTime)
       return { ...block, chainTime, timestamp: stated ?? production?.madeAt(block.hash) ?? earliest }
     })
-    // Each block of the list is the parent of the next.
+    // `#chain` has no gaps, so the older blocks are dropped if the new ones do not build on them.
     const below = last?.hash === firstOf(blocks).parent ? this.#chain : []
     this.#chain = [...blocks.toReversed(), ...below].slice(0, KEPT_BLOCKS)
     const lowest = firstOf(blocks).height
@@ -595,8 +600,9 @@ export class ClientWatch {
   }
 
   /**
-   * Returns how the block has arrived. One that is seen late has arrived late only if the previous poll lacked it.
-   * Otherwise the poll may be what was late.
+   * Returns the sender that is reported for a block. The block counts as synced if the previous poll lacked it although
+   * it was already old. It counts as gossiped if the client reported it while it was fresh. Otherwise the poll may be
+   * what was late, and its arrival is `UNSEEN`.
    */
   #senderOf({ timestamp }: DatedBlock, seenAt: number): string {
     if ((this.#headAt ?? this.#knownStart) - timestamp > FRESH_MS) return `sync:${UNKNOWN_SENDER}`

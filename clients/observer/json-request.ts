@@ -75,7 +75,7 @@ async function exchangeJson(target: ApiTarget, body: string | undefined, limits:
   const json = tryParseJson(text)
   // Bitcoin Core gives the status 404 to the error for an unknown method, and a REST API gives it to an unknown block.
   const isAnswer = json !== undefined && (body === undefined || Object(json).error?.code < 0)
-  // A client may add its routes only when it has loaded its chain, so this is no ContractError.
+  // A client may answer 404 until it has loaded its chain, so this does not prove a wrong URL, and is no ContractError.
   if (status === 404 && !isAnswer)
     throw new Error(
       `it answered HTTP 404 ${shownJson(text)}; unless it is still starting, write the path in \`api.url\``,
@@ -93,7 +93,8 @@ export async function exchangeText(target: ApiTarget, body: string | undefined, 
   const answer = await send(target, body === undefined ? 'GET' : 'POST', body, limits)
   if (answer.status !== 401 && answer.status !== 403) return answer
   const problem = `it answered HTTP ${answer.status} ${shownJson(answer.text)}`
-  // A killed client leaves its old cookie, which the next one may replace only after it has begun to listen.
+  // With a cookie file this may pass, so it is no ContractError. A killed client leaves its old cookie behind, and the
+  // next one may replace that only after it has begun to listen.
   if (target.cookieFile) throw new Error(`${problem} to the credentials in \`api.cookieFile\``)
   const fix =
     'write the credentials in its URL, as in http://user:password@HOST, or set `api.headers` or `api.cookieFile`'

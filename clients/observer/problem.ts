@@ -57,8 +57,8 @@ export class ClientProblem {
   /** Returns the failure that the client has printed, unless a later block shows that it has recovered. */
   get #stillPrinted(): string | undefined {
     const printed = this.#printed
-    // The earlier time counts, because with a clock that is ahead, a block has a later time than that at which it was
-    // seen.
+    // A block was made no later than it was seen. If a fast clock has dated it later, an old block could otherwise look
+    // like a recovery.
     const madeAt = Math.min(this.#watch.head?.timestamp ?? 0, this.#watch.headSince)
     return printed && madeAt < printed.since + RECOVERED_AFTER_MS ? printed.text : undefined
   }

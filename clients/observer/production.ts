@@ -68,10 +68,11 @@ export class Production {
     const { api, schedule } = this.#parts
     await api.untilProducing?.(signal)
     for (let dueAt = performance.now(); !signal.aborted; ) {
-      // Miners find blocks at random times. The time of a request counts towards the wait, but no burst follows
-      // a stall.
+      // Miners find blocks at random times, so an irregular schedule draws its gaps from an exponential distribution. A
+      // gap counts from when the last block was due, but blocks that a stall has delayed are not made up for.
       const gapMs = schedule.isRegular ? schedule.everyMs : -Math.log(1 - Math.random()) * schedule.everyMs
-      // Once blocks come, a single refusal must not change their pace.
+      // Before the first block, any refusal leads to a quick retry. After it only repeated refusals do, so that a
+      // single one does not change the pace.
       const isRetry = this.#hasProduced ? this.problem !== undefined : this.#refusals !== undefined
       dueAt = Math.max(dueAt + (isRetry ? RETRY_MS : gapMs), performance.now())
       await pause(Math.max(0, dueAt - performance.now()), signal)

@@ -67,7 +67,7 @@ export class ClientView implements NodeReader {
   /** Returns what keeps the node from being ready, for a command that waits for it. */
   waitsFor(): string | undefined {
     const { watch, process, problem } = this.#parts
-    // Any other mistake is about to become the node's problem.
+    // Only a mistake that may pass is worth waiting for. Any other is soon reported by `problem`.
     if (watch.mistake) return watch.mistake.mayPass ? watch.mistake.message : undefined
     if (watch.silence === undefined) return problem.text
     if (!process) return watch.silence

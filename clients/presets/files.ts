@@ -28,7 +28,7 @@ export function renderFiles(
 
 /** Returns the text of a file that a program wrote, with these fields changed. @throws the parser's error */
 export function patchFile(path: string, text: string, change: Fields): string {
-  // The new lines are appended, because of several lines with one name, programs take the last or all.
+  // The new lines are appended. If a name occurs twice, a program takes either its last value or all of them.
   if (path.endsWith('.conf')) return `${text}\n${renderFile(path, change)}`
   const fields = path.endsWith('.toml') ? parse(text, { integersAsBigInt: true }) : parseKeepingNumbers(text)
   const merged = mergeLayers(fields, change)

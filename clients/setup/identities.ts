@@ -46,7 +46,7 @@ export function withCheckedIdentities(archive: SetupArchive, nodes: Nodes): Setu
   const refusal = (problem: string, fix: string) => new SetupError(`${IDENTITIES_FILE} of the setup ${problem}`, fix)
   const unknown = Object.keys(written).find(name => !names.includes(name))
   if (unknown !== undefined) throw refusal(`names ${unknown}, which is no node`, `write ${listed(names)}`)
-  // A twin has the key of its validator.
+  // Nodes are grouped by their key, because a twin shares the key of its validator and needs no entry of its own.
   const validators = [...Map.groupBy(nodes, ({ validator }) => validator)].flatMap(([key, withKey]) => {
     const [first] = withKey
     if (!key || !first) return []

@@ -243,11 +243,12 @@ export class ClientLife {
     }
     await this.#parts.service?.awaitNodes(this.connections, signal)
     if (signal.aborted) return
-    // Maintenance comes before the hold on the peers, whose time its commands must not use up.
+    // Maintenance runs before the hold on the peers begins, because that hold has a time limit.
     const maintained = await maintain(config, this.#client)
     const { data } = this.#client
     this.#hasOldData = data.data === 'kept'
-    // Before its first fork choice, an execution client ignores the transactions of its peers.
+    // Two kinds of clients get their peers only after Trellis has set them up: one that gets its first blocks from the
+    // sidecar, and an execution client, which ignores the transactions of its peers before its first fork choice.
     const needsSetup = this.#observer.api.seedsChain === true || consensus !== undefined
     let isSetUp = false
     const hasAnswered = (): boolean => this.#observer.watch.startedWith !== undefined
@@ -279,7 +280,8 @@ export class ClientLife {
       ...(this.#stored && { stored: this.#stored }),
       ...(trusted && { trusted }),
     } as const
-    // Trellis' own node reports what its store had, however late its execution client answers.
+    // `ranOut` warns that the client may have synced before its first answer. That cannot hide a loss here, because the
+    // built-in node reports what its own store had, however late its execution client answers.
     const ofOwnNode = consensus && { ranOut: false }
     void hold.then(held => {
       // A fault may end the client right after its first answer, and the judge needs the start of each process that
@@ -291,8 +293,8 @@ export class ClientLife {
       if (!isStarted) return
       isSetUp = true
       if (config.client.entrypoint) void this.#endPreparation()
-      // The ports are watched no earlier, because the node counts as ready once they are open. btcd first needs its
-      // starting blocks and another start.
+      // The ports are watched only now, because the node counts as ready once they are open. btcd opens them before it
+      // has its starting blocks, and is restarted after those.
       this.#ports
         .watch(() => this.#observer.watch.hasAnswered, this.#stopped.signal)
         .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
@@ -310,8 +312,8 @@ export class ClientLife {
   }
 
   /**
-   * Sets the phase in the tracer. Each new block then sets `run` anew, so that the tracer counts the blocks in which a
-   * call comes.
+   * Sets the phase in the tracer, which changes to `run` with the first block that was not synced. Each further such
+   * block sets `run` again, so that the tracer can count in how many blocks the client makes a call.
    */
   #setPhaseUntilNewBlock(phase: 'start' | 'catch-up'): void {
     if (this.#stopped.signal.aborted) return
@@ -346,7 +348,8 @@ export class ClientLife {
     const { config } = this.#parts
     const { nodes, peerId, genesis } = roster
     this.nodes = nodes
-    // Such nodes make their own keys, so their identities are known only once they run.
+    // Nodes that run the entrypoint of their image make their own keys, so their identities are known only once they
+    // run.
     if (config.client.entrypoint && !config.service && !this.#stopped.signal.aborted) {
       const isNew = identitiesOf(config) !== identitiesOf(roster)
       Object.assign(config, { nodes, peerId, genesis })
@@ -438,7 +441,8 @@ export class ClientLife {
     const events = { events: this.#events, startedAt: this.#observer.startedAt, onClients }
     const isServing = (): boolean => this.#ports.isSettled
     const usage = createClientMeter({ config, node }, () => this.#client.pids, isServing)
-    // One status answers all requests of a stream that came during a pause.
+    // A paused node must not answer. All requests for the status that a stream has made during the pause get one answer
+    // after it.
     const held = new Set<() => void>()
     const whenRunning = async (send: () => void): Promise<void> => {
       if (held.has(send)) return

@@ -56,7 +56,9 @@ type Program = Partial<Omit<ClientConfig['processes'][number], 'command'>> & { r
 type LoggedEnd = Partial<Pick<ProcessExit, 'code' | 'reason'>> & { readonly output: string }
 
 export class ClientProcess {
-  /** This is when the first program was started. The time until that program listens is the client's own. */
+  /**
+   * When the first program was started. The time from then until it listens counts as the client's, not as Trellis'.
+   */
   launchedAt = Date.now()
   readonly programs: NodePrograms
   readonly #parts: ClientProcessParts
@@ -206,8 +208,7 @@ export class ClientProcess {
     for (const command of prepare) {
       if (signal.aborted) return false
       const timeUp = AbortSignal.timeout(commandTimeoutMs)
-      // Faults spare these commands. They set up the machine, and are not run again after a fault has hit what they
-      // wrote.
+      // Faults spare these commands. They run only once, so a file that a fault had damaged would never be made again.
       const { code, reason } = await this.#finish(this.#spawn(command, asChainCommand), timeUp)
       if (code === 0 && !timeUp.aborted) continue
       const how = timeUp.aborted ? tooSlow('end', commandTimeoutMs) : reason
@@ -277,7 +278,7 @@ export class ClientProcess {
   async #endProcesses(): Promise<ProcessExit[]> {
     this.#ending.abort()
     const { stopSignal = 'SIGTERM', stopTimeoutMs } = this.#parts.config.client
-    // How a command takes an interruption says nothing about the client.
+    // A running command is stopped too, but its exit is not returned, because it says nothing about the client.
     const command = this.#command?.stop(stopSignal, stopTimeoutMs)
     const [exits] = await Promise.all([this.programs.stop(), command])
     return exits

@@ -24,7 +24,8 @@ export function createClientMeter(
 ): ReturnType<typeof createUsageMeter> {
   const { dataDir, client, dataPaths } = place.config
   let servers: number[] | 'outside' | undefined
-  // A daemon is no descendant of the program that started it.
+  // The processes that listen at the client's ports are measured too, because a daemon is no descendant of the program
+  // that started it.
   const withServers = () => [...pidsOf(), ...(Array.isArray(servers) ? servers : [])]
   const measure = createUsageMeter(
     withServers,
@@ -34,13 +35,14 @@ export function createClientMeter(
   return async query => {
     if (!servers && isServing()) {
       servers = findServers(place, pidsOf())
-      // The client may have ended between the reads.
+      // A client that ends between the reads of the sockets and of the processes also looks like this, so look again.
       if (servers === 'outside') servers = findServers(place, pidsOf())
     }
     const usage = await measure(query)
     if (usage && servers === 'outside') return { ...usage, isOutOfReach: true }
     if (!usage?.sockets || usage.openFiles === undefined) return usage
-    // The observer opens more connections when it reads old blocks, which must not break a limit of the client.
+    // Trellis' own connections are subtracted. It opens more of them when it reads old blocks, which must not make the
+    // client exceed a limit on its sockets or open files.
     const ours = Math.min(
       usage.sockets,
       countConnections(apiTargetOf(client).url, client.host, Object.values(client.ports)),
@@ -62,8 +64,10 @@ function findServers({ config, node }: Place, pids: readonly number[]): number[]
     const sockets = readDescriptors([pid])?.sockets
     return open.some(({ inode }) => sockets?.has(inode) ?? true)
   })
-  // The ports of a container need not be open here, and `sudo` hides the sockets of the command that has started it.
-  // Beside a server, only the client's own programs count: the node also runs commands such as `status`.
+  // The sockets do not always reveal a container: its ports need not be open here, and `sudo docker` looks like a
+  // server, because its sockets are hidden. So any process such as `docker` counts as a sign of one. If a server is
+  // really visible, only the client's own programs are searched, because a command such as `status` may use `docker`
+  // too.
   const suspects = servers.some(pid => readDescriptors([pid])) ? processTree(pids) : tree
   if (suspects.some(pid => ENGINE_COMMAND.test(readProcFile(pid, 'comm')))) return 'outside'
   return open.length > 0 && servers.length === 0 ? 'outside' : servers

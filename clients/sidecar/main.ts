@@ -22,7 +22,8 @@ else
     return new Sidecar({
       files: configFiles(process.argv.slice(2)),
       tracer,
-      // Daemons stay descendants of a tracer, so the programs of an image need no variable of ours.
+      // The mark is a variable by which the supervisor finds a client's daemons. Under a tracer they stay its
+      // descendants, so the programs of an image can keep their environment unchanged.
       env: IMAGE_ENV_VARIABLE in process.env && 'program' in tracer ? {} : daemonMark(dataDir),
       write: output => void process.stdout.write(output),
       sharesProcess: false,

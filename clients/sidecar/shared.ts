@@ -56,7 +56,8 @@ export function serveTestnet() {
     /** Notes that the testnet has started, so nobody waits for it to be ready any more. */
     markReady(): void {
       isStarting = false
-      // V8 would let the heap grow fourfold. Not earlier, because it then refuses compiled code (ADR 7).
+      // By default V8 lets the heap grow fourfold between collections. The flag is set only now, because after any
+      // change of a flag V8 refuses cached compiled code, which would slow the start (ADR 7).
       setFlagsFromString('--heap-growing-percent=25')
     },
     start: (name: string) => supervised(name).start(),
@@ -119,8 +120,8 @@ function superviseNode(node: SharedNode, parent: RpcConnection<SharedReports>, i
 }
 
 /**
- * Returns the pid that a child has on the machine, outside of the namespaces. The two lists of children have the same
- * order, but some kernels have neither.
+ * Returns the pid that a child has on the machine, outside of the namespaces. The /proc of the namespaces and that of
+ * the machine list this process's children in the same order. Returns undefined on kernels without such lists.
  */
 function outerPid(pid: number): number | undefined {
   const childrenIn = (proc: string) => readFileSync(`${proc}/thread-self/children`, 'utf8').split(' ').map(Number)

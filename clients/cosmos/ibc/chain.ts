@@ -98,7 +98,8 @@ export class IbcChain {
         const tx = (await sign({ chainId, ...this.#next, message, fee, memo: '' })).toBase64()
         const { code, log } = await askCometbft({ url }, 'broadcast_tx_sync', { tx })
         if (code === 0) return void this.#next.sequence++
-        // Only the node knows what its mempool has kept.
+        // The counted sequence is wrong if the mempool has dropped an earlier transfer. A refusal names the sequence or
+        // the fee that the node expects, and the next attempt uses it.
         const [, expected] = /sequence mismatch, expected (\d+)/.exec(log) ?? []
         if (expected) this.#next.sequence = BigInt(expected)
         this.#fee = requiredFee(log, [denom]) ?? this.#fee

@@ -20,10 +20,11 @@ const steps = {
 } as const
 
 /**
- * A step is what one message did with one packet. A redundant relay, and the acknowledgement of a success, pay nothing.
+ * A step is what one message did with one packet. Every acknowledgement is a step `refunded`, but that of a successful
+ * transfer has no payments. Neither has a message that relays a packet for the second time.
  */
 export interface PacketStep {
-  /** The step adds to this field of the transfer. */
+  /** The field of the bridge's `Transfer` in which this step is recorded. */
   readonly step: (typeof steps)[keyof typeof steps]
   /** The end of the channel on the chain that has the event. */
   readonly channel: string
@@ -42,7 +43,8 @@ export function packetSteps(events: unknown): PacketStep[] {
   const messages: { type: string; fields: Partial<Record<string, string>> }[][] = []
   for (const { type, attributes } of eventsSchema.parse(events ?? [])) {
     const fields = Object.fromEntries((attributes ?? []).map(({ key, value }) => [key, value ?? '']))
-    // The events before the first message are those of the fee.
+    // The events of each message begin with a `message` event that names its action. Those before the first message
+    // belong to the fee, and are dropped.
     if (type === 'message' && fields.action) messages.push([])
     messages.at(-1)?.push({ type, fields })
   }

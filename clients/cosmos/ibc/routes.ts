@@ -9,8 +9,8 @@ import type { PacketStep } from './events.ts'
 import { IbcState, TRANSFER_PORT } from './queries.ts'
 
 /**
- * An urgent transfer times out after this range of blocks. A relayer needs about four, so some timeouts are met, some
- * are missed, and some are a race.
+ * An urgent transfer times out after 2 to 9 block intervals, depending on its amount. A relayer needs about four, so
+ * some transfers arrive in time, some time out, and some are a race.
  */
 const URGENT_BLOCKS = { least: 2, choices: 8 }
 /** No run takes this long, so a packet that the relayer has skipped stays pending. */
@@ -79,8 +79,9 @@ export function ibcRouteOpener() {
 }
 
 /**
- * Returns the transfers of this run by their sequence. Any other packet is listed only while it is pending, because
- * middleware may pay it to somebody else than its receiver.
+ * Returns the transfers of this run, with their sequence as the id. `payees` says who gets which denomination when a
+ * transfer arrives (its receiver) and when it is refunded (its sender). A packet of anybody else is listed only while
+ * it is pending, and without payments, because middleware may pay it to somebody else than its receiver.
  */
 export function transfersIn(
   steps: readonly PacketStep[],

@@ -20,7 +20,8 @@ export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'l
   readonly time: number
   readonly settings: Omit<CosmosSettings, 'genesisFile'>
   /**
-   * The input only says that there is an export. Its path is left out, because the path does not identify the chain.
+   * True if the chain begins from an exported state. The file's path is left out, because the hash of this input
+   * identifies the chain, and moving the file must not change it.
    */
   readonly isExport?: true
 }
@@ -28,8 +29,8 @@ export interface CosmosSetup extends Pick<ClientNode['chain'], 'validators' | 'l
 /** Transfers are sent in batches of this size, because an HTTP request costs both ends more than the calls in it. */
 export const TRANSFERS_PER_REQUEST = 64
 /**
- * Without this file a validator could sign a second block of a height. It is outside `data`, which operators replace as
- * a whole.
+ * The file in which CometBFT stores what the validator signed last, so that it never signs two blocks of a height. It
+ * is moved out of `data`, because operators replace that folder as a whole.
  */
 const LAST_SIGNATURE = 'config/priv_validator_state.json'
 /**
@@ -48,7 +49,8 @@ const stateVariations: Variations = {
   statePruning: {
     oneOf: { tight: inAppToml({ pruning: 'custom', 'pruning-keep-recent': '2', 'pruning-interval': '10' }) },
   },
-  // No node prunes a block that evidence may still name. SDK v0.50 has moved the parameters.
+  // The SDK keeps every block for which evidence is still valid, so `blockPruning` needs a short age of evidence. The
+  // parameters are written to both places that they have had, before and since SDK 0.50.
   evidenceAge: {
     share: '80%',
     oneOf: {
@@ -63,8 +65,9 @@ const stateVariations: Variations = {
   },
 }
 
-// Three parts of CometBFT's preset do not apply. Every application knows bank transfers, and its state changes in each
-// block, so it has empty blocks whatever its settings say.
+// Three parts of CometBFT's preset are left out. The workload can send bank transfers to any application of the SDK, so
+// none counts as another application. CometBFT's image has no such application. And the SDK jails validators that are
+// absent.
 const { hasOtherApplication: _, image: __, keepsAbsentValidators: ___, ...consensus } = cometbft
 
 export const cosmos: GoPreset<Port> = {
@@ -171,7 +174,7 @@ function settingsOf(
     storage: { discard_abci_responses: false },
   }
   return {
-    // A program may name the seeds of its public network.
+    // A program's default seeds may be those of its public network, so the list is cleared.
     'config/config.toml': mergeLayers({ p2p: { seeds: '' } }, config, own),
     'config/app.toml': {
       log_no_color: true,

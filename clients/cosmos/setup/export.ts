@@ -63,7 +63,9 @@ export function withOwnValidators<Own extends OwnValidator>(
   const adopted = new Set(staking.validators.map(ownerOf))
   const lacking = ownValidators.filter(each => !adopted.has(each))
 
-  // Only one module may name the first validators. With a gentx that is genutil, which bonds all that are not jailed.
+  // The SDK fails if two modules name the first validators. If there is a gentx, genutil names them, so staking must
+  // name none: even the validators that we adopt start unbonded, and genutil then bonds all that are not jailed.
+  // Without a gentx, only the foreign validators are unbonded.
   const leaving = new Set(
     staking.validators.filter(each => each.status === BONDED && (lacking.length > 0 || !ownerOf(each))),
   )
@@ -78,10 +80,12 @@ export function withOwnValidators<Own extends OwnValidator>(
   })
   const left = new Set([...leaving].map(each => each.operator_address))
   const powers = staking.last_validator_powers.filter(each => !left.has(each.address))
+  // Staking checks that the balances of its two pools match the validators, so the unbonded stake changes pools.
   const moved = sum([...leaving].map(({ tokens }) => tokens))
   const denom = exported.app_state.staking.params.bond_denom
   const pool = (name: string): string => bech32.encodeFromBytes(prefix, hashed(utf8ToBytes(name)))
   const withdrawn = withAdded(bank.balances, pool('bonded_tokens_pool'), denom, -moved)
+  // An adopted validator has a new consensus key, and so a new consensus address. This maps the old one to the new.
   const renamed = new Map(
     staking.validators.flatMap(each => {
       const owner = ownerOf(each)
@@ -152,7 +156,8 @@ function withAdded(balances: ExportedState['bank']['balances'], address: string,
 }
 
 /**
- * Replaces the addresses of consensus keys, by which these modules know a validator. `renamed` has their bytes in hex.
+ * Replaces the consensus addresses by which these modules know a validator. `renamed` maps the bytes of each old
+ * address to those of the new one, both in hex.
  */
 function withConsensusAddresses(modules: object, renamed: ReadonlyMap<string, string>): object {
   const text = JSON.stringify(modules).replaceAll(/(?<=")[a-z0-9]+cons1[a-z0-9]{38}(?=")/g, old => {

@@ -31,7 +31,7 @@ export interface GenesisChanges {
   readonly maxBlockBytes: number
   /** The fields from the testnet's file. */
   readonly fields: ConfigLayer
-  /** An export keeps its own periods. */
+  /** True for an exported state, which keeps its own parameters of staking and slashing, and its age of evidence. */
   readonly isExport?: true
 }
 
@@ -103,7 +103,7 @@ export function withAccounts(
 ): CosmosGenesis {
   const { auth, bank } = genesis.app_state
   const coins = denoms.toSorted().map(denom => ({ denom, amount: String(amount) }))
-  // The file may have given one of them a balance of its own, or made it a vesting account.
+  // The Testnet may already have given an address a balance, or made it a vesting account. That entry is kept.
   const withoutListed = (list: readonly unknown[]): string[] => {
     const listed = JSON.stringify(list)
     return addresses.filter(address => !listed.includes(`"${address}"`))
@@ -152,7 +152,8 @@ export function gasPriceOf(
 ): string | undefined {
   const coinAt = (module: string, path: readonly (string | number)[], amount: string, denom: string): string =>
     [amount, denom].map(field => valueAt(state, [module, 'params', ...path, field])).join('')
-  // The fee module of an EVM is also called feemarket, but has other fields.
+  // The fee module of an EVM is also called feemarket, but has other fields. Its price is the higher of its minimum
+  // price and its base fee.
   const market = (field: string): unknown => valueAt(state, ['feemarket', 'params', field])
   const [evmPrice] = [market('min_gas_price'), !market('no_base_fee') && market('base_fee')]
     .filter(price => typeof price === 'string')

@@ -35,7 +35,7 @@ const NODE_FILES = ['config/node_key.json', 'config/priv_validator_key.json', 'd
 const MINIMUM_PRICES = /^minimum-gas-prices *= *"(.*)"/m
 /** The files of a setup have at most 64 MiB (archive.ts). */
 const MAX_EXPORT_MEBIBYTES = 60
-/** Each account gets this many times the stake, which is a thousand times the largest weight. */
+/** Each account gets this many times the stake of one unit of weight, which is 1,000 times the largest weight. */
 const BALANCE_STAKES = 1_000_000_000n
 /**
  * In a chain that begins above height 1, the gas of a gentx is metered. With cosmos/evm it exceeds the default
@@ -78,7 +78,7 @@ export const setUpCosmos: Recipe = async parts => {
   const minimumPrices = settings.gasPrice ?? MINIMUM_PRICES.exec(appConfig)?.[1] ?? ''
   const gasPrice = settings.gasPrice ?? gasPriceOf(changed, minimumPrices, evmDenom)
   const { bond_denom: denom } = changed.app_state.staking.params
-  // The SDK does not start without a price.
+  // The SDK refuses to start if `minimum-gas-prices` is empty.
   const priceLine = `minimum-gas-prices = "${minimumPrices || `0${denom}`}"`
   writeFileSync(path(APP_FILE), `${priceLine}\n${appConfig.replace(MINIMUM_PRICES, '')}`)
   if (evmDenom) configureEvm(parts.folder)
@@ -90,6 +90,7 @@ export const setUpCosmos: Recipe = async parts => {
   const firstOperator = required(operated[0], 'the first validator').operator
   const prefix = firstOperator.slice(0, firstOperator.lastIndexOf('1'))
   const { genesis, lacking } = exported ? withOwnValidators(changed, operated) : { genesis: changed, lacking: operated }
+  // The accounts also need the coin of the fees and that of the EVM, if these are not the staking coin.
   const others = new Set([COIN.exec(gasPrice ?? '')?.[2] ?? denom, evmDenom ?? denom]).difference(new Set([denom]))
   const denoms: ChainFacts['denoms'] = [denom, ...others]
   const addresses = [

@@ -16,10 +16,12 @@ export function executionApi(parts: ChainApiParts, rpc: PatientRpc, engine: Exec
     async head() {
       if (!engine.hasStarted) throw new Error('it has not taken a fork choice yet')
       rpc.started()
-      // This call also ends the node when the client hangs while no block arrives.
+      // `PatientRpc` ends the node if a call gets no answer. Between blocks the engine makes no calls, so this one is
+      // what detects a client that hangs then.
       const { hash, number, stateRoot } = await rpc.ask(rootedSchema, 'eth_getBlockByNumber', 'latest', false)
       const { chosen } = engine
       const head = await api.head()
+      // If the fork choice changed during the request, the client may rightly show either one.
       if (chosen === engine.chosen) engine.compare({ latest: head, finalized: head.finalized })
       return { ...head, state: { hash, height: number, root: stateRoot } }
     },

@@ -112,7 +112,7 @@ export class ExecutionEngine implements ExecutionPort {
     }
   }
 
-  /** Takes note that a fault has ended the client. The call that gets the next answer rejects with ClientRestarted. */
+  /** Notes that a fault has ended the client. The call that gets the next answer rejects with ClientRestarted. */
   loseClient(): void {
     this.#hasLostClient = true
     this.#forgetClient()
@@ -139,7 +139,9 @@ export class ExecutionEngine implements ExecutionPort {
    */
   async build({ parent, producer, timestamp, maxBytes }: PayloadRequest): Promise<Payload | undefined> {
     const below = await this.#headerOf(parent)
-    // The time of a fork at a height is in the past, so the blocks below it count seconds from the genesis (ADR 21).
+    // geth activates forks by time, so a fork at height H gets the time of the genesis plus H seconds (ADR 21). Each
+    // block below the last such fork is dated one second after its parent, so that block H is the first to reach that
+    // time.
     const isBeforeFork = Number(below.blockNumber) + 1 < this.#lastForkHeight
     const attributes = {
       timestamp: quantity(Math.max(Number(below.timestamp) + 1, isBeforeFork ? 0 : Math.floor(timestamp / 1_000))),
@@ -158,7 +160,9 @@ export class ExecutionEngine implements ExecutionPort {
       const payload = encodePayload(built)
       const taken = built.transactions
       if (payload.length <= maxBytes || taken.length === 0) return payload
-      // The client limits gas, not bytes. It takes a transaction with blobs only from its pool, which has the blobs.
+      // The client limits gas, not bytes, so a payload that is too large is built again with the first half of its
+      // transactions. Those with blobs are left out, because the client takes them only from its pool, which has the
+      // blobs.
       return await buildWith(taken.slice(0, Math.floor(taken.length / 2)).filter(signed => !hasBlobs(signed)))
     }
     return await buildWith(null)
@@ -177,6 +181,8 @@ export class ExecutionEngine implements ExecutionPort {
     const fields = decodePayload(payload)
     if (fields === undefined) return 'the body is not an execution payload'
     await this.#start()
+    // The client got this height by snap sync, and may lack the state to execute it. It is enough that it has the same
+    // block there.
     if (Number(fields.blockNumber) <= (this.#snapSync?.base ?? -1)) {
       this.hasStarted = true
       return (await this.#headerAt(fields.blockNumber)).blockHash === fields.blockHash ? undefined : BELOW_FINALIZED
@@ -197,7 +203,7 @@ export class ExecutionEngine implements ExecutionPort {
   async choose({ head, justified, finalized }: PayloadChoice): Promise<void> {
     await this.#start()
     const header = await this.#headerOf(head)
-    // The node has not caught up with its client yet.
+    // After a snap sync the client is ahead of the node, and may lack the state to move back to the node's head.
     if (Number(header.blockNumber) < (this.#snapSync?.base ?? 0)) {
       this.hasStarted = true
       return
@@ -239,8 +245,8 @@ export class ExecutionEngine implements ExecutionPort {
     const newest = await this.#newestStored()
     if (!newest) return
     // A crash has left geth with blocks and only the state of the genesis. It takes that for an unfinished snap sync,
-    // and executes no new block until it has started with a later state (eth/downloader/syncmode.go, ADR 25). It
-    // executes all its blocks first, so that it keeps them.
+    // and executes no new block until it has started with a later state (eth/downloader/syncmode.go, ADR 25). So its
+    // head is moved to its newest block, which executes all stored blocks, and a restart then saves that state.
     await this.#moveHead(newest)
     await this.#restart()
     await this.#confirmHead()
@@ -268,9 +274,10 @@ export class ExecutionEngine implements ExecutionPort {
     const send = (): Promise<PayloadStatus> => this.#rpc.attempt(statusSchema, method, ...params).then(errorAsRefusal)
     const first = await send()
     if (first.status === 'VALID' || first.status === 'INVALID') return first
-    // The client lacks the state of the parent, or that of its head, because geth keeps only 128 states on top of each
-    // other. It computes the state of a block that becomes its head, so the parent is made the head. Moving the head
-    // back is left to the next `choose`, because that may execute a whole branch again.
+    // The client lacks the state of the parent, or that of its head, because geth keeps only its last 128 states. It
+    // computes the state of a block that becomes its head, so the parent is made the head. If it is the head already,
+    // the head first steps back by one block. Restoring the node's head is left to the next `choose`, because that may
+    // execute a whole branch again.
     await this.#rewindTowards(parent)
     const isHead = (await this.#headerAt('latest')).blockHash === parent.blockHash
     const height = Number(parent.blockNumber)

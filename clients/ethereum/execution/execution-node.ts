@@ -210,7 +210,8 @@ export class ExecutionNode {
 
 /** Returns an observer whose events stay out of the log, because the node reports the chain. */
 function observeQuietly(parts: NodeObserverParts): NodeObserver {
-  // The node may move the client's head back, and so may a kill of the client.
+  // A final block that vanishes from the client is no error here, because the engine may move the client's head back,
+  // and so may a kill. The observer just starts over.
   const onGone = (): void => {
     observer.reset()
     void observer.start()

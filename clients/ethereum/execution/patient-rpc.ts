@@ -85,7 +85,8 @@ export class PatientRpc {
         } catch (error) {
           call.error = (error as Error).message
         }
-        // A pause of this process does not count, and neither does a fault of its CPU.
+        // A try counts for at most its timeout, so that a pause of this process adds little. It does not count at all
+        // while a fault slows the client.
         if (!this.#isSlowed()) waitedMs += Math.min(steadyNow() - sentAt, ETHEREUM_ANSWER_WITHIN_MS) + RETRY_MS
         await pause(RETRY_MS, this.#signal)
       }

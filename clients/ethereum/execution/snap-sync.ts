@@ -15,8 +15,8 @@ import { GETH_PIVOT_BLOCKS } from '../spec.ts'
 
 const RETRY_MS = 1_000
 /**
- * The target moves only after this many blocks. Each new target interrupts the download, but peers serve only their
- * last 128 states.
+ * The target moves forward in steps of at least this many blocks. It has to move, because peers serve only their last
+ * 128 states, but each move interrupts the download.
  */
 const RETARGET_BLOCKS = 16
 /** A sync is reported as a problem after this time, which is the same as for CometBFT (cometbft/state-sync.ts). */
@@ -57,7 +57,8 @@ export class SnapSync {
    */
   async run(askHeight: () => Promise<number>): Promise<void> {
     const height = await askHeight()
-    // After a crash geth may be back at its pivot, from where it executes the blocks of its node.
+    // geth has a state, so it needs no sync. After a crash it may be back at its pivot, below `base`. `base` is then
+    // lowered, so that the node lets geth execute the blocks above the pivot again.
     if (height > 0) return this.#setBase(Math.min(this.base, height))
     try {
       this.#parts.onSynced(await this.#download(askHeight))

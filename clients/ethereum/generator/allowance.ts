@@ -9,8 +9,8 @@ import type { EthereumContent } from './content.ts'
  */
 const BLOCK_SHARE = 1 / 4
 /**
- * Their gas limits may add up to this share, which leaves room for the workload's transfers even on a chain that counts
- * limits.
+ * Their gas limits may add up to this share. Some chains fill a block by the limits and not by the gas used, and the
+ * workload's transfers need room there too.
  */
 const RESERVED_SHARE = 3 / 4
 /** The newest receipt has this weight in the average use of gas. */
@@ -54,7 +54,10 @@ export class GasAllowance {
   }
 }
 
-/** Returns how many bytes of data take half of the gas of a height. */
+/**
+ * Returns how many bytes of data take half of the gas that may be signed at one height. `gasScale` is how many times
+ * more gas the chain charges than Ethereum.
+ */
 export const roomForBytes = (state: ChainState, gasScale: number): number =>
   gasPerHeight(state) / 2 / INTRINSIC_GAS.byte / gasScale
 

@@ -23,8 +23,8 @@ export interface ShownDraft {
 }
 
 /**
- * The context in which arguments are chosen. A contract is told to pay or call only these addresses, and those that it
- * has shown itself.
+ * The context in which arguments are chosen. An address argument is one of these addresses, the zero address, or one
+ * that an earlier draft has shown, unless the Testnet gives the values.
  */
 export interface ArgumentStage {
   readonly chance: Chance
@@ -75,7 +75,7 @@ export class ArgumentChoice {
     const { chance } = stage
     const array = arrayOf(parameter)
     if (array) {
-      // Lists that belong together must often have the same length.
+      // Most lists get two items, because a function may demand equal lengths, as of `recipients` and `amounts`.
       const length = Math.min(MAX_FIXED_ITEMS, array.length ?? (chance.is(0.7) ? 2 : chance.whole(0, 4)))
       return Array.from({ length }, () => this.#generateValue(called, array.item, stage))
     }

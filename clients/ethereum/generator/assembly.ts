@@ -55,6 +55,8 @@ function assembleBlock(words: Iterator<string>, depth: number): string {
     if (word === ']' && depth === 0) refuse('lacks a "["')
     if (word === undefined || word === ']') break
     if (word === '[') {
+      // The bytes in brackets are appended after the code, at a position with a label such as `[0`. Here stands only
+      // the CODECOPY that loads them.
       const inner = assembleBlock(words, depth + 1)
       add(bytesOf(String(inner.length / 2)), bytesOf('DUP1'), bytesOf('PUSH2'), { label: `[${embedded.length}` })
       add(bytesOf('0'), bytesOf('CODECOPY'))

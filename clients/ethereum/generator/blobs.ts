@@ -1,8 +1,12 @@
 // Blobs with their KZG commitments and proofs (EIPs 4844 and 7594). Pure.
 //
-// Proving an arbitrary blob takes seconds, and tables of several megabytes. So blob number n is the polynomial
-// n(1 + x). Its commitment is n(G + τG). Divided by x - z it gives n, so every proof of a point is nG. Divided by the
-// polynomial of a cell, which has the degree 64, it gives 0, so every proof of a cell is the point at infinity.
+// Proving an arbitrary blob takes seconds, and tables of several megabytes. So the generator uses only blobs whose
+// proofs are known in advance: blob number n is the polynomial n(1 + x). Its commitment is n(G + τG), where G is the
+// curve's generator and τ is the secret of the KZG ceremony.
+//
+// A proof is the commitment of a quotient. For a point z the divisor is x - z and the quotient is n, so the proof is
+// always nG. For a cell the divisor has the degree 64 and the quotient is 0, so the proof is always the point at
+// infinity.
 
 import { hash } from 'node:crypto'
 import { rootsOfUnity } from '@noble/curves/abstract/fft.js'

@@ -16,9 +16,9 @@ const BURNER = '0xfe'
 /** Before its first instruction, a creation needs at most this many times the gas of a payment. */
 const CREATION_FACTOR = 3n
 /**
- * Each full block raises the base fee by an eighth. The filler stops paying at this multiple of the first price, which
- * is far below the one at which the transfers pause. From then on, full blocks take turns with blocks that have
- * no filler.
+ * The filler offers at most this multiple of the first price, which is far below the price at which the workload's
+ * transfers pause. Each full block raises the base fee by an eighth. Once the fee is above the offer, blocks have no
+ * filler, so the fee falls until the filler is included again.
  */
 const MAX_RISE = 16n
 
@@ -46,7 +46,7 @@ export async function ethereumFiller(rpc: BatchingRpc, from: EthereumAccount, me
         sender.nonceOf(from),
         sender.nonceOf(from, 'pending'),
       ])
-      // Some clients do not count their mempool.
+      // Some clients ignore their mempool in the `pending` nonce, so it is reported only if it is higher.
       return { height, next: Number(next), ...(nextInPool > next && { nextInPool: Number(nextInPool) }) }
     },
     async sign(nonce, isHeavy) {

@@ -77,8 +77,8 @@ export async function readChainState(
 }
 
 /**
- * What gas cost before the first generated transaction. The node is asked only once, because its suggestion follows
- * what was paid.
+ * What gas cost before the first generated transaction. The node is asked only once, because it suggests what recent
+ * transactions paid, so the generator would keep raising its own price.
  */
 export interface FirstPrices {
   readonly baseFee: bigint
@@ -108,5 +108,6 @@ export function pricesAt({ baseFee, blobFee }: ChainState, { tip }: FirstPrices,
  */
 export function whyCrowded({ gasUsed, blockGas, baseFee }: ChainState, first: FirstPrices): string | undefined {
   if (gasUsed > blockGas / 2) return 'the newest block is more than half full'
+  // The base fee counts as risen above 1.5 times its first value, plus half of the tip.
   return 2n * baseFee > 3n * first.baseFee + first.tip ? 'the base fee has risen' : undefined
 }

@@ -25,7 +25,10 @@ const MAX_REASON_CHARS = 160
 const ETHEREUM_GAS = { transfer: 21_000, creation: 53_000 }
 /** This much gas is enough for each instruction and precompile that is tried. */
 const PROBE_GAS = 1_000_000
-/** No call can succeed with one of these instructions, so each is assumed to exist if another one of its fork does. */
+/**
+ * A call with one of these instructions and zeros as operands always fails. So each is assumed to exist if another
+ * instruction of its fork does.
+ */
 const triedAs: Readonly<Record<string, string>> = { REVERT: 'RETURNDATASIZE', INVALID: 'STOP', JUMP: 'STOP' }
 const ABOUT_NONCE = /nonce|sequence|replace|already/i
 
@@ -110,8 +113,8 @@ export class ChainFeatures {
   }
 
   /**
-   * Sends one transaction of each type with a nonce that is used up. A node checks the type first. So it supports the
-   * type if it objects to the nonce, or gives the same error as for the oldest type.
+   * Sends one transaction of each type with a nonce that is used up, so that none is executed. A node checks the type
+   * before the nonce. So it supports the type if it objects to the nonce, or gives the same error as for `legacy`.
    */
   async #tryEnvelopes({ chainId, prices }: ProbeTerms): Promise<void> {
     const { treasury } = this.#accounts
@@ -139,7 +142,8 @@ export class ChainFeatures {
     }
     for (const envelope of ENVELOPES.filter(each => each !== 'blob' && !this.has(envelopeType(each))))
       this.#findings.set(envelopeType(envelope), await whyRefused(envelope))
-    // CLZ and the proofs of cells came with the same fork, but a node may take only the other form.
+    // Osaka brought both CLZ and version 1 of the blobs' sidecar, so CLZ shows which version to try first. A node may
+    // still take only the other one.
     const [expected, other] = this.has('CLZ') ? ([1, 0] as const) : ([0, 1] as const)
     const reason = await whyRefused('blob', expected)
     const takesOther = reason !== undefined && (await whyRefused('blob', other)) === undefined

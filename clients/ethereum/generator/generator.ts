@@ -89,7 +89,7 @@ export class EthereumGenerator implements TransactionGenerator {
       this.#session = new EthereumSession(chain, state, request.options, ownContracts)
       return { state: 'ready', types: this.#session.types }
     } catch (error) {
-      // A client loads large tables when it first checks a KZG proof.
+      // The probe of the KZG precompile may time out, because a client loads large tables for its first proof.
       if ((error as Error).name === 'TimeoutError') return { state: 'waiting' }
       throw error
     }

@@ -48,7 +48,10 @@ export class OwnCallChoice {
     this.#arguments = new ArgumentChoice(options)
   }
 
-  /** Learns from a draft that has succeeded. A draft that is in a block still has its placeholders. */
+  /**
+   * Learns from a draft that has succeeded in a block, or from the simulation of a function that only reads. A draft
+   * from a block still has its placeholders, so `content.to` may be a text such as `{3.contract}`.
+   */
   learn({ label, type, from = OWNER, content }: Draft, { values, accounts }: DraftShowing, isInBlock: boolean): void {
     const called = this.#own.find(type)
     if (!called || !(isInBlock || called.isView)) return
@@ -97,7 +100,7 @@ export class OwnCallChoice {
   }
 
   #anyAddressOf(called: OwnFunction, chance: Chance): string | undefined {
-    // The oldest has the most state, and the newest is the least likely to be stuck.
+    // The oldest contract has the most state, and the newest is the least likely to have been paused by a call.
     return this.#addressesOf(called).at(chance.is(0.6) ? 0 : -1)
   }
 }

@@ -49,6 +49,8 @@ export class ProgramWriter {
   /** Returns a statement that creates a contract with this code and calls it. */
   callOfNew(code: string, gas: number | 'GAS', call = this.#anyCall()): string {
     const value = takesValue(call) ? [this.#operand('v', 0)] : []
+    // The operands, in the order of their pushes: the ranges of the output and of the input, the value if the call
+    // takes one, a copy of the new contract's address, and the gas.
     const operands = ['32 0', this.#chance.pick([0, 32]), 0, ...value, `DUP${5 + value.length}`, gas]
     return `${this.#create(creationOf(code))} ${operands.join(' ')} ${call} ADD ADD ${this.#addReturnData()}`
   }
@@ -69,6 +71,8 @@ export class ProgramWriter {
     const zeros = takesValue(call) ? '0 0 0 0 0 DUP7 DUP7' : '0 0 0 0 DUP6 DUP6'
     const step = sizeBetween(this.#chance, 1, mostGas / rounds)
     const again = this.#label()
+    // The stack has the checksum, the address and a counter that falls from `rounds` to 1. A round calls the address
+    // with `counter * step` gas, and adds the call's success to the checksum.
     const round = `${zeros} ${step} MUL ${call} DUP4 ADD SWAP3 POP`
     const created = this.#create(creationOf(`${this.body(2)} ${RETURN_CHECKSUM}`))
     return `${created} ${rounds} ${again}: ${round} 1 SWAP1 SUB DUP1 @${again} JUMPI POP POP`
@@ -103,8 +107,10 @@ export class ProgramWriter {
     const growing = chance.pick(this.#opcodes.filter(({ operands, results }) => results > operands.length)).name
     const filling = chance.pick([growing, this.#push(), `DUP${chance.whole(1, 16)}`])
     const underflow = chance.pick([...opcodeBytes.keys()].filter(name => !name.startsWith('PUSH')))
-    // Bytes from memory would run as code if a creation had small operands.
+    // A creation gets a fixed, huge length. With small random operands it would run bytes from memory as code.
     const beyondMemory = withMemory.name.startsWith('CREATE') ? `${2 ** 40} 0 0 CREATE` : undefined
+    // The choices are a stack underflow (twice as likely), a random byte, a loop that overflows the stack, an access to
+    // memory at an extreme offset or length, and an invalid jump.
     return chance.pick([
       underflow,
       underflow,

@@ -94,7 +94,7 @@ export class DraftProposer {
     const drafts: Draft[] = []
     const gaps = [...room.withGaps]
     let sends = 0
-    // A draft that only asks takes a turn too, so that this loop ends.
+    // Simulations and queries do not count as sends, so `turns` ends the loop if nothing else is planned.
     for (let turns = 0; sends < count && turns < 4 * count; turns++) {
       const label = firstLabel + drafts.length
       if (this.#planned.length === 0) this.#planned = this.#plan(label, chance, room, gaps.pop())

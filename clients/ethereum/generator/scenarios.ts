@@ -187,8 +187,10 @@ export const scenarios: readonly Scenario[] = [
     needs: [CREATION, 'CREATE'],
     play(stage) {
       const { chance, writer } = stage
-      // The code begins with a reserved byte, is too long, or costs more gas than is left.
+      // The returned code begins with a reserved byte, is too long, or costs more gas than is left, or the init code
+      // reverts.
       const returns = [creationOf('0xef00'), '70000 0 RETURN', '20000 0 RETURN', `0 ${REVERT_WITH_CHECKSUM}`]
+      // Or the creation itself is invalid: it sends more wei than any account has, or its init code is too long.
       const operands = chance.pick([`[ ${chance.pick(returns)} ] 0 0`, `[ STOP ] 0 ${2n ** 128n}`, '140000 0 0'])
       const creation = stage.has('CREATE2') && chance.is(0.5) ? `0 ${operands} CREATE2` : `${operands} CREATE`
       run(stage, writer.callOfNew(`${creation} ${RETURN_CHECKSUM}`, 200_000, 'CALL'), 400_000)
@@ -231,7 +233,8 @@ export const scenarios: readonly Scenario[] = [
       const create = `7 [ ${creation} ] 0 0 CREATE2`
       const destroy = `${chance.pick(['DUP1', 'ADDRESS'])} 0 MSTORE 0 0 32 0 0 DUP6 GAS CALL`
       const inspect = 'DUP2 EXTCODESIZE ADD DUP2 BALANCE ADD ADD'
-      // The first creation may be undone. If it is not, the second collides with it, which uses up the gas.
+      // Two calls create a contract at the same address, and the first also destroys it. If the first call reverts, the
+      // second creation succeeds. Otherwise it collides with the first, which uses up its gas.
       const end = stage.has('REVERT') && chance.is(0.5) ? REVERT_WITH_CHECKSUM : RETURN_CHECKSUM
       const life = writer.callOfNew(`${create} ${destroy} ${inspect} ${end}`, 200_000, 'DELEGATECALL')
       run(stage, `${life} ${writer.callOfNew(`${create} ${RETURN_CHECKSUM}`, 150_000, 'DELEGATECALL')}`, 600_000)

@@ -39,8 +39,8 @@ export const USUAL_GAS = 500_000n
 const PATIENCE = { blocks: 10, ms: 30_000 }
 const PROBE_EVERY_MS = 15_000
 /**
- * A replacement offers this many times the prices. geth wants twice as much for blobs, and the base fee may have
- * fallen.
+ * A replacement offers this many times the present prices. geth demands twice the old prices to replace a transaction
+ * with blobs, and the base fee may have fallen since the old one was signed.
  */
 const OUTBID = 3n
 const MAX_DECODED_LOGS = 16
@@ -77,7 +77,7 @@ type Attempt = DraftAttempt<Signing>
 
 const byName = (values: readonly AbiValue[]) => Object.fromEntries(values.map(({ name, value }) => [name, value]))
 
-/** Returns the first value of each name, as far as a draft can show them. */
+/** Returns the first value of each name, and at most MAX_SHOWN_VALUES of them. */
 const distinctValues = (values: readonly AbiValue[]): AbiValue[] =>
   values
     .filter((value, index) => values.findIndex(({ name }) => name === value.name) === index)
@@ -88,7 +88,10 @@ export class EthereumSession {
   readonly #ownContracts: OwnContracts
   readonly #proposer: DraftProposer
   readonly #ledger = new DraftLedger<Signing>()
-  /** For each account, this has the nonce of the last draft that was given up. A mempool may still have that draft. */
+  /**
+   * For each account, the nonce of the last draft that was given up. A mempool may still have that draft, so the next
+   * one with this nonce must outbid it.
+   */
   readonly #givenUp = new Map<number | undefined, number | undefined>()
   readonly #allowance = new GasAllowance()
   #state: ChainState
@@ -108,8 +111,8 @@ export class EthereumSession {
   }
 
   propose(request: ProposalRequest): Draft[] {
-    // A backlog ends by itself after a block, because the workload may give up the waiting drafts, and then makes no
-    // call that would end it.
+    // Nothing new is proposed while earlier drafts wait for room in a block. `carryOut` clears this backlog, but it is
+    // not called again if the workload gives those drafts up. So the backlog also expires after two blocks.
     const hasBacklog = this.#backlogAt !== undefined && this.#state.height <= this.#backlogAt + 1
     if (hasBacklog || this.#whyWaiting(0) !== undefined) return []
     const { firstPrices, features } = this.#chain
@@ -318,7 +321,8 @@ export class EthereumSession {
 
     const estimate =
       content.gas === undefined ? await unlessRefused(rpc.ask(amount, 'eth_estimateGas', call)) : undefined
-    // The state may change before the transaction runs, so the transaction gets the intrinsic gas twice.
+    // The estimate includes the intrinsic gas, and `#gasOf` adds that again. The surplus is a margin, because the state
+    // may change before the transaction runs.
     const forExecution = estimate ? Number(estimate) / features.gasScale : (content.gas ?? Number(USUAL_GAS))
     const gas = this.#gasOf(content, data, forExecution)
     const outbids = content.nonce === 'replace' || this.#givenUp.get(draft.from) === sequence
@@ -343,6 +347,7 @@ export class EthereumSession {
   /** Signs the draft's authorizations (EIP-7702), each with the nonce that its account will have by then. */
   #signAuthorizations({ authorizations = [] }: EthereumContent, sender: number | undefined, sequence: number) {
     const { accounts, chainId } = this.#chain
+    // The sender's nonce rises before the authorizations are processed, and each valid one raises that of its signer.
     const nonces = new Map([[sender, sequence + 1]])
     return authorizations.map(({ account, ...authorization }) => {
       const nonce = nonces.get(account) ?? this.#nonceOnChain(account)

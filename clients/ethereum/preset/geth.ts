@@ -28,7 +28,7 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   module: { path: 'github.com/ethereum/go-ethereum/cmd/geth', version: VERSION, takes: '4 minutes' },
   oldest: gethExecution.oldest,
   promises: () => ({
-    // A node reports the version of its consensus layer, so the list cannot name a release of geth.
+    // The bug is listed for all versions, because a node reports the version of Trellis' built-in node and not of geth.
     knownBugs: [
       {
         symptom: 'found-above-head-after-crash',
@@ -83,7 +83,8 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
         `${node.home}/config.toml`,
         '--datadir',
         `${node.home}/data`,
-        // In snap sync it executes no block after the first, so a new chain could not begin (ADR 25).
+        // In snap sync, which is its default, geth executes no block after the first, so a new chain could not begin
+        // (ADR 25).
         ...(node.startsFromSnapshot ? [] : ['--syncmode', 'full']),
         '--networkid',
         `${CHAIN_ID}`,

@@ -63,7 +63,8 @@ export class BatchingRpc {
     for (const [writes, group] of Map.groupBy(calls, isWrite))
       while (group.length > 0) {
         const batch = group.splice(0, writes ? this.#writeLimit : this.#readLimit)
-        // A batch joins the calls of several callers, so it cannot keep the connections that they chose.
+        // Reads and writes have separate pools of connections. A batch joins the calls of several callers, so it
+        // chooses the pool by its own kind.
         const onConnections = writes ? onSendConnections : onWalletConnections
         onConnections(() => this.#post(batch)).catch(error => {
           for (const { reject } of batch) reject(error)
@@ -82,6 +83,7 @@ export class BatchingRpc {
       return first.resolve(answerSchema.parse(await postJson(this.#target, requests[0], limits)))
     const isTrial = calls.length > this.#writeLimit
     const json = await postJson(this.#target, requests, limits).catch(error => {
+      // A client may refuse a large batch with an HTTP error. Only a timeout or a closed port is no such refusal.
       if (!isTrial || error.name === 'TimeoutError' || error.code === 'ECONNREFUSED') throw error
     })
     const answers = new Map(answersSchema.parse(json).map(answer => [answer.id, answer]))

@@ -72,7 +72,8 @@ export function ethereumCommitments(
 
   addHash('hash', () => keccak(encodeHeader(block)))
   addHash('transactionsRoot', () => {
-    // The chain's own transactions, and those that a development node sends for any account, have other encodings.
+    // A transaction that the chain has added, or that a development node has sent for an impersonated account, may have
+    // another encoding. The standard encoding then does not give its hash, and the root is left out.
     const others = new Set(transactions).difference(new Set(workloadTransactions))
     if (others.values().map(hashesOf).some(differ)) throw new Error('the standard has no such transaction')
     return trieRoot(transactions.map(encoded))
@@ -83,8 +84,9 @@ export function ethereumCommitments(
     addHash('receiptsRoot', () =>
       trieRoot(receipts.map((each, index) => encodeReceipt(each, required(transactions[index], 'transaction', index)))),
     )
-    // An EVM inside another chain has transactions that its API does not list. They add bits to the filter, and
-    // use gas.
+    // An EVM inside another chain has transactions that its API does not list, which add bits to the filter and use
+    // gas. So the header's filter need only contain the bits of the known logs. The gas is compared only if the block's
+    // hash is that of a standard header.
     if (receipts.some(({ logs }) => Object(logs).length > 0))
       add('logsBloom', () => [
         bloomText(number(block.logsBloom)),
@@ -96,7 +98,8 @@ export function ethereumCommitments(
         `${receipts.reduce((sum, it) => sum + number(it.gasUsed), 0n)}`,
       ])
   }
-  // A fork that changes the rules usually adds a field to the header.
+  // `format` is a fingerprint of the header's fields and the types of the transactions. Blocks with the same format are
+  // assumed to follow the same rules, because a fork that changes them usually adds a field.
   return { format: digest('sha256', `${Object.keys(block).sort()} ${types}`).slice(0, 8), claimed, computed }
 }
 

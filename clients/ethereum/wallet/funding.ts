@@ -88,10 +88,12 @@ export class EthereumFunding {
     ])
     const cost = gas * offer.price + LEAST_COST_WEI
     const poor = senders.filter((_, index) => required(balances[index], 'the balance of sender', index) < 2n * cost)
-    // The workload lives on what the treasury has shared out, also in an earlier run.
+    // A treasury with funds has paid for the workload, in this run or an earlier one, so it is reported as the payer.
     const paid = funds > 0n && { payers: [`Trellis' treasury ${treasury.address}`] }
     if (poor.length === 0) return { state: 'ready', ...paid }
     const calls = await this.#plan(poor, { funds, cost, price: offer.price, isFirst: nonce === 0n })
+    // If the treasury can pay some account, it does. Otherwise the accounts that have funds must do, and only if there
+    // are none is the user's account asked.
     if (calls.some(({ to }) => to)) return await this.#sendAll(treasury, nonce, calls, offer)
     if (poor.length < senders.length) return { state: 'ready', ...paid }
     const drawn = await this.#fundTreasury(offer, cost, request)
@@ -107,7 +109,8 @@ export class EthereumFunding {
    */
   async #isUnderWay({ from, first, last, sentAt }: FundingStep): Promise<boolean> {
     const nonce = await this.#sender.nonceOf(from)
-    // The user's account must not pay twice.
+    // The treasury may send a step again once its transactions have left the mempool. The user's account must not pay
+    // twice, so its step counts as under way until a block has it.
     const mayRepeat = from === this.#accounts.treasury && (nonce > first || Date.now() > sentAt + POOLED_WITHIN_MS)
     return nonce <= last && (!mayRepeat || (await this.#sender.nonceOf(from, 'pending')) > nonce)
   }
@@ -121,7 +124,8 @@ export class EthereumFunding {
     // A payment to a new account may take the most gas, and the last one is the most likely to be new.
     const estimated = await estimate({ to: required(poor.at(-1), 'the last unfunded account').address, value: 1n })
     const gas = estimated ?? AMPLE_GAS
-    // A client that estimates a payment and not the creation forbids contracts.
+    // If the client estimates the payment but refuses to estimate the creation, the chain forbids contracts, and none
+    // is created.
     const unestimatedGas = estimated ? 0n : AMPLE_GAS
     const creationGas = isFirst ? ((await estimate({ data: COUNTER_CREATION })) ?? unestimatedGas) : 0n
     const creation = creationGas ? [{ data: COUNTER_CREATION, gas: creationGas }] : []
@@ -184,7 +188,8 @@ export class EthereumFunding {
       // The first attempt may have had a type that the chain does not know.
       const { outcome, reason, id } = await send().then(sent => (sent.outcome === 'unknown' ? send() : sent))
       const limits = { cost: String(call.gas * offer.price), price: String(offer.price) }
-      // A client that signs for an unlocked account may choose other fees.
+      // Only a transaction that Trellis has signed is recorded with its limits, because a client that signs for an
+      // unlocked account may choose other fees.
       if (outcome === 'ok' && id && from.privateKey)
         sends.push({ id, ...limits, changes: this.#changesOf?.(from.address, nonce, call) })
       if (outcome === 'ok') this.#awaited = { from, first, last: nonce++, sentAt: Date.now() }

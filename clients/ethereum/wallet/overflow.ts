@@ -12,9 +12,10 @@ const selectors = ['overflowed', 'underpriced', 'throttle', 'pending_ratelimit',
   name => `txpool_${name}`,
 )
 /**
- * Without metrics, a mempool counts as full if it holds some transactions and lacks most of the newest ones, in two
- * samples in a row. So neither a few drops nor the drops of an empty mempool are excused. This misses a short overflow,
- * after which geth takes the transactions up again within a minute.
+ * Without metrics, a mempool counts as full if it has lost at least 10 of the 16 newest transactions while it holds at
+ * least 2 transactions, in 2 samples in a row. A full mempool excuses lost transactions, so a few losses, or losses
+ * from an empty mempool, must not count. This misses a short overflow, after which geth takes the transactions up again
+ * within a minute.
  */
 const SAMPLE = { size: 16, missing: 10, waiting: 2, inRow: 2, remembered: 256 }
 

@@ -172,7 +172,8 @@ export class EthereumReader {
     if (receipts.some(receipt => receipt?.blockHash !== hash)) return null
     const receiptAt = (index: number): Receipt => required(receipts[index], 'the receipt of transaction', index)
     const isSilentCall = ({ to }: Transaction, index: number) => to === this.#contract && !receiptAt(index).logs?.length
-    // Where gas is free, a reorg can put a call before the creation of the contract.
+    // Where gas is free, a reorg can put a call before the creation of the contract. Such a call succeeds without an
+    // effect or a log, which is correct only if the contract had no code before this block.
     const readCodeBefore = () =>
       this.#askAtHeight(height - 1, tag => this.#rpc.ask(hex, 'eth_getCode', this.#contract, tag)).catch(
         () => undefined,
@@ -224,7 +225,8 @@ export class EthereumReader {
     const hasEffect = succeeded && to && (hasContract || to !== this.#contract)
     const call = hasEffect ? { to, value: value ?? 0n, data: input ?? data ?? '' } : {}
     const { changes, events } = this.effectsOf(from ?? '', nonce ?? 0n, call, fee)
-    // The judge would otherwise take the change of the slot from the send.
+    // The call came before the contract's creation. Without an entry for its slot, the judge would apply the change
+    // that was expected when the call was sent.
     if (succeeded && !hasEffect && to === this.#contract)
       changes.push({ key: `${SLOT}${wordsOf(input ?? data ?? '')[0]}`, isUnknown: true })
     // An authorization raises the nonce of its signer too, but only if it is valid in the state that it meets.

@@ -55,7 +55,8 @@ export class EthereumSender {
   readonly #rpc: BatchingRpc
   #firstPrice: bigint | undefined
   /**
-   * Whether the client takes the transactions of EIP-1559, which a base fee does not prove. Its first answer decides.
+   * Whether the client takes the transactions of EIP-1559, which a base fee in its blocks does not prove. The first
+   * transaction that it accepts sets this to true. If an error that is no known refusal comes first, it becomes false.
    */
   #takesTips: boolean | undefined
 

@@ -139,7 +139,8 @@ export class EthereumWallet implements Wallet {
       let next = String(state.nonce)
       for (const [place, index] of indexes.entries()) {
         const nonce = BigInt(orderAt(index).cursor ?? next)
-        // A client may accept a transaction for which the pending ones leave no funds, and then drop it.
+        // A client may accept a transaction for which the pending ones leave no funds, and then drop it. So the balance
+        // is split evenly between the pending transactions and this one, and `spare` is this one's share after its fee.
         const spare = state.balance / (nonce > state.nonce ? nonce - state.nonce + 1n : 1n) - mostCost
         if (spare < 0n) return giveUp(indexes.slice(place), 'the account cannot pay the fee')
         const call = this.#callOf(request, index, quote, spare)
@@ -177,8 +178,9 @@ export class EthereumWallet implements Wallet {
   }
 
   /**
-   * Returns the content of an order. Its amount makes it unique. If the account cannot spare that amount, it goes into
-   * the data instead.
+   * Returns the transaction for an order: a call of the contract, or a transfer to another sender. Its amount depends
+   * on the run and the order's serial, which makes the transaction unique. If the account cannot spare that amount, a
+   * transfer has it in its data instead.
    */
   #callOf({ run, orders, payloadBytes }: SendRequest, index: number, { transferGas, callGas }: Quote, spare: bigint) {
     const { serial, account = 0 } = required(orders[index], 'order', index)

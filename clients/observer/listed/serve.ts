@@ -22,7 +22,7 @@ export async function serveAttached(
   const attached = new AttachedObserver({ config, log, createApi, node: commandsUntil(closed.signal) })
   const { view, metrics, events } = attached.observer
   const routes = walletRoutes(attached.observer.wallet())
-  // A request that the node fails to answer is reported to its sender.
+  // Errors are not logged here, because the sender of the failed request gets them.
   const place = { host, onDefect: () => {} }
   const servers: { close(): Promise<void> }[] = []
   const close = async (): Promise<void> => {

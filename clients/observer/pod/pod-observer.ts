@@ -95,13 +95,14 @@ export class PodObserver {
   /** Starts to observe the named node of this Testnet, unless the observer already has this revision of it. */
   async #configure({ revision, node, testnet }: z.infer<typeof settingsSchema>): Promise<void> {
     if (revision === this.#observed?.revision) return
-    // These rules refuse commands and files.
+    // The rules of a Testnet that selects pods allow no commands and files, so this observer runs and reads none.
     const checked = checkPlain(testnetKind, testnet)
     if ('violations' in checked) throw new HttpError('bad-request', JSON.stringify(checked.violations[0]))
     const group = checked.value.spec.groups.find(({ nodes }) => nodes?.some(({ name }) => name === node))
     const { port } = required(group?.pods, 'the `pods` of node', node)
     const { host, http, admin } = this.#options
-    // Some clients compare the Host header with their own port.
+    // The forwarded port has the number of the pod's port if possible, because some clients compare the Host header
+    // with their own port.
     const isFree = port >= FIRST_UNPRIVILEGED_PORT && port !== http && port !== admin
     const entry = { host: isLoopbackAddress(host) ? host : '127.0.0.1', port: isFree ? port : admin + 1 }
     const places = { dataDirOf: () => '/', commandOf: () => [], urlOf: () => `http://${entry.host}:${entry.port}` }

@@ -11,7 +11,8 @@ import { PodObserver } from './pod-observer.ts'
  * host.
  */
 export async function observePod([tokenFile, http, admin, host = '0.0.0.0']: readonly string[]): Promise<void> {
-  // An expression in a mapping can compute any URL, and not every cluster enforces NetworkPolicies.
+  // Requests may go only to the local port that leads to the observed pod. An expression in a mapping can compute any
+  // URL, and not every cluster enforces NetworkPolicies.
   subscribe('http.client.request.created', message => {
     const { request } = message as { request: ClientRequest }
     if (request.host !== (host === '0.0.0.0' ? '127.0.0.1' : host))

@@ -15,10 +15,11 @@ export interface WrittenKeys {
 
 /**
  * Returns the keys that begin with `prefix`.
- * Every second transaction of a run overwrites one of `repeated` keys, which makes stale values visible. `repeated`
- * must be odd. The other transactions write *lasting* keys, which are not overwritten soon, because a node's sync would
- * repair a lost value that is soon written again. The first lasting key is among `keys` and is never overwritten, so
- * that even a long run reads it to the end. A standing load only overwrites.
+ *
+ * In a run, each transaction with an odd serial overwrites one of `repeated` keys, which makes stale values visible.
+ * `repeated` must be odd, so that odd serials reach all of them. The other transactions write *lasting* keys, which are
+ * not overwritten soon, because a later write would hide that a node has lost a value. The first lasting key is among
+ * `keys` and is never overwritten, so that even a long run reads it to the end. A standing load only overwrites.
  */
 export function writtenKeys(prefix: string, repeated: number, isLoad: boolean): WrittenKeys {
   const keys = Array.from({ length: 1 + repeated }, (_, index) => `${prefix}-${index}`)

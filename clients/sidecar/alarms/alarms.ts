@@ -63,7 +63,10 @@ export class Alarms {
   readonly #assertions = new Map<string, AssertionEvent>()
   readonly #errors = new Set<string>()
   #hasReadEarlier = false
-  /** This is when a run first asked for the alarms. It is 0 if a run may have asked an earlier sidecar. */
+  /**
+   * When a run first asked for the alarms. An alarm from before that is *unprovoked*, because no fault can have caused
+   * it. The time is 0 if a run may have asked an earlier sidecar.
+   */
   #firstRunAt = Number.POSITIVE_INFINITY
 
   constructor(parts: AlarmsParts) {
@@ -156,7 +159,7 @@ export class Alarms {
    */
   #readAssertions(file: AssertionFile, process: string | undefined, startedAt: number): void {
     const { assertions, writtenAt } = file.read()
-    // The times of files are coarse, so one may seem to be before the start.
+    // The modification time of a file is coarse, so a write may seem to be from before the start of its process.
     const at = Math.max(startedAt, writtenAt)
     for (const assertion of assertions) {
       if ('isReached' in assertion) {
@@ -187,6 +190,7 @@ export class Alarms {
     if (at <= this.#firstRunAt) alarm.isUnprovoked = true
     const kept = this.#kept.get(name) ?? []
     const known = kept[placeOfAlarm(kept, alarm) ?? -1]
+    // A report is passed in when it begins and again when it is whole. The second replaces the first if it is longer.
     const isUpdate = known?.at === at
     if (isUpdate && known.lines.length >= alarm.lines.length) return false
     if (!isUpdate && kept.filter(other => Math.abs(at - other.at) < 1_000).length >= MAX_ALARMS_A_SECOND) return false

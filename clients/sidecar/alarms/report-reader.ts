@@ -65,6 +65,7 @@ export class ReportReader {
     if (this.#entry.push(line) > MAX_LINES_BEFORE_FRAME) this.#entry.shift()
     if (name !== undefined) this.#begin(name, cause, [line])
     else if (rules.has(PANIC_ALARM) && PANIC_FRAME.test(line)) {
+      // A Go program has recovered a panic and logged its stack. The report begins with the message above that stack.
       const stackAt = this.#entry.findLastIndex(earlier => /goroutine \d+ \[/.test(earlier))
       // The message is on the line of the stack's heading, or on the one above it.
       const wordsAt = this.#entry[stackAt]?.startsWith('goroutine ') ? stackAt - 1 : stackAt
@@ -82,13 +83,14 @@ export class ReportReader {
   /** Opens a report of the alarm `name` with its first lines. */
   #begin(name: string, cause: string | undefined, lines: string[]): void {
     this.#entry = []
-    // A panic during a kill does not count, because a process may see the end of another one just before its own.
+    // A panic during a kill does not count. The node's processes die one after another, and one may panic because
+    // another is gone.
     if (name === PANIC_ALARM && this.#parts.isKilled()) return
     // Loggers write a stack as one line with escapes.
     const unescaped = lines.flatMap(line => line.replaceAll('\\t', '\t').split('\\n'))
     this.#open = { name, at: Date.now(), cause, lines: unescaped }
     this.#timer = setTimeout(() => this.end(), REPORT_MS).unref()
-    // Most reports arrive in one piece.
+    // The first notice waits for the other lines of this chunk of output, which usually are the whole report.
     queueMicrotask(() => this.#send(false))
   }
 

@@ -45,7 +45,8 @@ export class DirectConnections implements ClientConnections {
   get hasTraffic(): boolean {
     const withPeers = this.#sockets('tcp')
       .filter(({ remoteHost }) =>
-        // Without a known port for peers, the gate holds all traffic.
+        // With an `entrypoint` the port for peers is unknown, so those rules hold all traffic, and any remote IPv4
+        // address outside of loopback counts.
         this.#config.client.entrypoint ? !/^(0|127)\.|^\[/.test(remoteHost) : this.peerWith(remoteHost) !== undefined,
       )
       .map(({ localPort, remoteHost, remotePort }) => `${localPort} ${remoteHost}:${remotePort}`)

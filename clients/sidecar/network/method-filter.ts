@@ -61,7 +61,7 @@ async function forwardRequest(
   if (bytes > MAX_REQUEST_BYTES) return answer(413, 'text/plain', `a request may have ${MAX_REQUEST_BYTES} bytes\n`)
   const closedUrl = screenUrl(request.url ?? '', closedMethods)
   if (closedUrl) return answer(403, 'application/json', closedUrl)
-  // geth also executes the body of a GET.
+  // Any body is screened, whatever the HTTP method, because geth also executes the body of a GET.
   const { allowed, refusal } = bytes === 0 ? { allowed: '' } : screenCalls(String(Buffer.concat(chunks)), closedMethods)
   if (refusal !== undefined) return answer(200, 'application/json', refusal)
   // The header `host` is dropped, because geth refuses names that it does not know, such as those of a Service and an

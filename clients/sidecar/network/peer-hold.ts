@@ -5,7 +5,8 @@ import { pause } from '../../../foundation/async/pause.ts'
 import type { ClientConnections } from './connections.ts'
 
 /**
- * Traffic is held for at most this time. TCP sends dropped bytes again after 1.4 s and 3 s, but then only after 6.2 s.
+ * Traffic is held for at most this time. TCP resends dropped bytes after 1.4 s, 3 s and 6.2 s, so a hold that ends
+ * before 3 s does not delay them until 6.2 s.
  */
 const MAX_HELD_MS = 2_000
 const STEP_MS = 100

@@ -80,7 +80,7 @@ export async function withPodAddresses<Config extends PodConfig>(
       )
       for (const [index, node] of missing.entries()) {
         const address = addresses[index]
-        // The record may still be that of the node's last pod.
+        // A record may be stale. This node's record must name this pod, and that of a peer must not.
         if (address !== undefined && own().includes(address) === (node === name)) found.set(node, address)
       }
       missing = missing.filter(node => !found.has(node))

@@ -17,7 +17,7 @@ const KNOWN_FOR_MS = { peer: 30_000, other: 3_000 }
 const MAX_ADDRESSES = 4_096
 const CLOSE_EVERY_MS = GATE.closedForMs / 5
 
-/** Resolves with true when the gate has taken the datagram. */
+/** Sends a datagram, and resolves with true if a gate is installed. A gate drops it, which the sender sees as EPERM. */
 const sendToGate = (content: string): Promise<boolean> =>
   new Promise(resolve => {
     const socket = createSocket('udp4').on('error', () => resolve(false))
@@ -93,7 +93,7 @@ export class PodConnections extends DirectConnections {
         this.#nodes().find(
           ({ name, host }) => name !== this.#name && names.some(each => `${each}.`.startsWith(`${host}.`)),
         )?.peerId,
-      // A DNS server without an answer has not said that the address belongs to another pod now.
+      // A failed lookup does not show that the address belongs to another pod now.
       () => before,
     )
     this.#known.set(address, { peerId, until: performance.now() + KNOWN_FOR_MS[peerId ? 'peer' : 'other'] })

@@ -196,8 +196,8 @@ export class ClientRelays implements ClientConnections {
     const { host, p2p } = this.#parts.config.client
     while (!stream.destroyed) {
       const isStarting = this.#parts.isStarting()
-      // The connection always comes from loopback, because all peers share one address, and clients limit the
-      // connections from any other.
+      // All peers reach the client from one address. That is 127.0.0.1, because clients limit the number of connections
+      // from any other address.
       const socket = connect({ host, port: p2p, localAddress: '127.0.0.1', noDelay: true }).on('error', () => {})
       try {
         await once(socket, 'connect')
@@ -230,7 +230,8 @@ export class ClientRelays implements ClientConnections {
     const forget = (): void => {
       if (this.#connections.delete(peer)) onChange()
     }
-    // When a client drops its peer during a partition, the other direction stays open.
+    // The connection is forgotten when either direction ends. If a client drops its peer during a partition, the peer
+    // does not learn of it, and the other direction stays open.
     for (const end of ends) end.once('end', forget)
     pipeline(from, other, to, () => {
       for (const end of ends) {

@@ -19,8 +19,8 @@ const isObject = (value: unknown): value is Fields =>
 type Unordered = 'itself' | 'wrapped' | 'none'
 
 /**
- * Returns JSON that is the same for values that agree. JSONata gives a list of one item as that item, and an empty one
- * as nothing.
+ * Returns JSON that is the same for values that agree. A list of one item equals that item, and an empty list equals
+ * null, because JSONata returns them that way. Fields that are null are left out.
  */
 function canonical(value: unknown, unordered: Unordered = 'itself'): string {
   const inner = unordered === 'wrapped' ? 'wrapped' : 'none'
@@ -72,6 +72,7 @@ function differences(service: unknown, node: unknown, path: string): string[] {
     const missing = surplus(nodeItems, serviceItems).map(item => `${at}only the node has ${shown(item)}`)
     if (extra.length + missing.length === 0)
       return [`${at}the order differs: the service has ${shown(ofService)}, and the node ${shown(ofNode)}`]
+    // The missing items get up to half of the places, so that many extra ones do not hide them.
     return [...extra.slice(0, MAX_DIFFERENCES - Math.min(missing.length, MAX_DIFFERENCES / 2)), ...missing]
   }
   if (!isObject(service) || !isObject(node))

@@ -28,8 +28,8 @@ import { ServiceReader } from './reader.ts'
 
 const POLL_EVERY_MS = 250
 /**
- * Relays lose their link rules with the process, and no other end of the link has them. A runner sends them again
- * within this time.
+ * A service with relays waits this long before it starts. Its relays lose their link rules when its process ends, and
+ * the runner sends them again within this time. Otherwise a restarted service could pass through a partition.
  */
 const ROWS_WITHIN_MS = 1_500
 
@@ -112,7 +112,8 @@ export class ServiceClient {
   async awaitNodes(connections: ClientConnections, signal: AbortSignal): Promise<void> {
     const { node, config, log } = this.#parts
     const { uses } = this.#service
-    // A service has no peers that could hide what it has lost.
+    // The connections of a node are held at its start, so that a sync cannot hide a loss of data. A service has no
+    // peers, so its connections open immediately.
     connections.open()
     if (uses.length === 0) {
       this.#reader = new ServiceReader({ node, config }, {})
@@ -168,8 +169,8 @@ export class ServiceClient {
       requestText(used.statusUrl + path, { signal, withinMs: QUERY_WITHIN_MS, maxBytes: MAX_STATUS_BYTES })
     for (; !signal.aborted; await pause(POLL_EVERY_MS, signal)) {
       try {
-        // In a namespace these requests cross the link of the service. With relays they must wait for it in the
-        // same way.
+        // In a namespace, a partition blocks these requests. With relays they bypass the link rules, so the cut is
+        // checked here.
         if (this.#isCut(used) || (await get('/readyz')).status !== 200) continue
         return readNodeStatus((await get('/status')).text).parameters ?? {}
       } catch {

@@ -91,7 +91,7 @@ async function readGo(pid: number, client: DumpedClient, { mayEnd }: ThreadDumpO
     throw new Error(
       `Go prints its stacks only as it exits, and this node keeps running; serve pprof at port ${USUAL_PORTS.pprof} or at a port named \`pprof\`, ${WHEN_IT_MAY_END}`,
     )
-  // Many programs handle SIGQUIT themselves, as a request to shut down.
+  // SIGABRT is used because many programs handle SIGQUIT themselves, as a request to shut down.
   const printed = await printedAfter('SIGABRT', pid, 2, client, () => !isProcessRunning(pid))
   return startingAt(/^goroutine \d+ /m, printed, 'it printed no stacks after SIGABRT')
 }
@@ -160,7 +160,8 @@ async function printedAfter(
       const before = text
       await pause(POLL_MS)
       text = await output.read()
-      // A JVM may keep logging without a break, but its dump is complete by then.
+      // Once the dump is done, Go has exited, and its remaining output is awaited. A JVM lives on and may never stop
+      // logging, so it gets only one more poll.
       if (wasDone && (text === before || isProcessRunning(pid))) break
     }
     return text

@@ -1,5 +1,6 @@
 // Reads the stacks of a Node.js process through its inspector (https://chromedevtools.github.io/devtools-protocol/v8/).
-// An expression interrupts a thread even in an endless loop, and its stack then lies on top of that thread's own.
+// Each thread is asked to evaluate `new Error().stack`. That interrupts it even in an endless loop, and the result has
+// the frames that it was running.
 
 import { once } from 'node:events'
 import type { Duplex } from 'node:stream'

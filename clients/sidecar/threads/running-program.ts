@@ -11,7 +11,9 @@ import type { SocketEntry } from '../../../runtime/network/socket-table.ts'
 
 export type Runtime = 'go' | 'jvm' | 'node'
 
-/** Go handles the real-time signals 35 to 64, and no other runtime does. Each signal has the bit below its number. */
+/**
+ * Go handles the real-time signals 35 to 64, and no other runtime does. In the mask `SigCgt`, signal n is bit n - 1.
+ */
 const REAL_TIME_SIGNALS = ((1n << 30n) - 1n) << 34n
 
 const stateWords: Readonly<Record<string, string>> = {
@@ -62,8 +64,8 @@ export function kernelThreads(pid: number): string {
 }
 
 /**
- * Returns those of the sockets that the process has open. That can be hidden only in a container, where all sockets are
- * the node's.
+ * Returns those of the sockets that the process has open. If its open files are hidden, it returns all sockets. That
+ * happens only in a container, where all of them belong to the node.
  */
 export function socketsOf(pid: number, sockets: readonly SocketEntry[]): readonly SocketEntry[] {
   if (readProcLink(pid, 'exe') === undefined) return sockets.filter(() => threadsOf(pid).length > 0)
