@@ -10,8 +10,8 @@ import { versionsIn } from '../history/nodes/versions.ts'
 import type { Answer, NamedResult } from './answer.ts'
 
 /**
- * Marks a failure or a doubt as known if a listed bug has its symptom, and lists the release that each of its nodes
- * ran.
+ * Marks a failure or a doubt as known if one listed bug has its symptom, and lists every release that its nodes ran at
+ * that time. The answer then counts as passed. If no bug fits, the evidence gets a hint on how to list one.
  */
 export function unlessKnown(history: RunHistory, answer: Answer): Answer {
   const { holds, symptom, request = '', nodes = [], at = Infinity, causedAt = at, lastAt = causedAt } = answer
@@ -38,7 +38,8 @@ export function knownFinds({ id, answers }: NamedResult): KnownFind[] {
 }
 
 /**
- * Returns the answers that make up the finding. If the check has met a known bug, only its failures and doubts remain.
+ * Returns the answers that make up the finding. A check that has met a known bug must not be shown as passed, so only
+ * its failures and doubts remain then.
  */
 export const withoutKnown = (answers: readonly Answer[]): readonly Answer[] =>
   answers.some(({ known }) => known) ? answers.filter(({ holds }) => !holds) : answers

@@ -8,7 +8,9 @@ import { hasRotation, hasSlots, isFinalByVotes } from '../../api/testnet/promise
 import { sumOfWeights } from '../model/chain/quorum.ts'
 import type { TestnetFacts } from '../model/testnet-facts.ts'
 
-/** Returns whether each validator is promised a block, which only a schedule does. */
+/**
+ * Returns whether each validator is promised a block. That is so if they take turns or have slots, unlike in a lottery.
+ */
 const promisesTurns = (testnet: TestnetFacts): boolean =>
   (hasRotation(testnet) || hasSlots(testnet)) && sumOfWeights(testnet.nodes) > 0
 
@@ -40,6 +42,7 @@ export const unknownFinality: Gap = {
   fix: 'write `chain.promises.finality: instant` if each block is final at once, as with BFT, or `none` if no block ever is, or `chain.promises.finalityDistance: N` if finality comes N blocks later',
 }
 
+/** The gap of a client that is read through a *mapping*, which is the file's description of its JSON API. */
 export const unmappedFinality: Gap = {
   reason: 'the mapping names no final block',
   fix: 'add `api.head.finalized`, which is the same as `height` if each block is final at once, or write `chain.promises.finality: none` if no block ever is',

@@ -36,7 +36,10 @@ export interface RequestKind {
    * around it.
    */
   readonly nameOfMost?: string
-  /** One answer shows that a restarted process is ready for all such requests. */
+  /**
+   * True if the node serves these requests without an index that it may have to rebuild after a restart. Once a
+   * restarted process has served the first one, later streaks of the whole kind get no time for its start.
+   */
   readonly needsNoIndex?: boolean
   /** The groups that must serve this kind even if none of their nodes has ever answered it. */
   readonly owedBy?: readonly (string | undefined)[]
@@ -50,7 +53,7 @@ interface Streak {
   readonly tries: Try[]
   /** Errors before this time are excused, because the process was still starting. */
   readonly owedFrom: number
-  /** How many successful answers have followed the streak's last try, up to the next streak of its request. */
+  /** How many tries have succeeded since the streak's last try, up to the next streak of its request. */
   answers: number
 }
 
@@ -74,6 +77,7 @@ export function judgeLastingErrors(history: RunHistory, tries: readonly Try[], k
     const starts = startsOf(history, node)
     const byProcess = Map.groupBy(ofNode, ({ start }) => lastIndexUpTo(starts, at => at, start))
     return [...byProcess].flatMap(([index, ofProcess]) => {
+      // These tries came before the node's first known start.
       if (index < 0) return []
       // A process may build its index after its start. It has as long for that as for any recovery.
       const readyAt = required(starts[index], 'start', index) + history.record.experiment.heal.withinMs
@@ -81,6 +85,7 @@ export function judgeLastingErrors(history: RunHistory, tries: readonly Try[], k
       const answers = [...streaks, ...joinStreaks(streaks, kind)].flatMap(
         streak => judgeStreak(history, streak, kind, serving) ?? [],
       )
+      // The worst answer stands for the process: a failure, else a doubt, else a pass.
       return [false, null, true].flatMap(holds => answers.find(answer => answer.holds === holds) ?? []).slice(0, 1)
     })
   })
@@ -95,7 +100,10 @@ export function startsOf(history: RunHistory, node: string): number[] {
   return [...processes.map(({ startedAt }) => startedAt), ...ends.map(({ to }) => to)].sort((a, b) => a - b)
 }
 
-/** Returns the streaks of the whole kind and of each request in the tries of one process, the earliest first. */
+/**
+ * Returns the streaks of the whole kind and of each request in the tries of one process, the earliest first. Until
+ * `readyAt` the process may still be starting, unless an earlier success has shown that it is ready.
+ */
 function findStreaks(tries: readonly Try[], kind: RequestKind, readyAt: number, isRestart: boolean): Streak[] {
   const streaks: Streak[] = []
   const newest = new Map<string, Streak>()
@@ -108,7 +116,9 @@ function findStreaks(tries: readonly Try[], kind: RequestKind, readyAt: number, 
         if (streak) streak.answers++
       } else if (streak?.answers === 0) streak.tries.push(attempt)
       else {
-        // After a restart, an index may have its newest blocks long before the old ones.
+        // `proof` is the request whose earlier success shows that the process is ready. For the first process, any
+        // request of the kind does. A restarted one may index its newest blocks long before the old ones. So if the
+        // kind needs an index, it must be the very request that has failed now.
         const proofAfterRestart = kind.needsNoIndex ? request : attempt.request
         const proof = isRestart ? proofAfterRestart : kind.name
         const begun = { request, tries: [attempt], owedFrom: answered.has(proof) ? -Infinity : readyAt, answers: 0 }
@@ -120,8 +130,8 @@ function findStreaks(tries: readonly Try[], kind: RequestKind, readyAt: number, 
 }
 
 /**
- * Joins long streaks of the whole kind that only one or two answers separate, and returns each such series as one
- * streak.
+ * Joins long streaks of the whole kind that only one or two successes separate, and returns each such series as one
+ * streak. Otherwise a node that serves one read in ten might never have a streak that lasts longer than the limit.
  */
 function joinStreaks(streaks: readonly Streak[], { name, nameOfMost }: RequestKind): Streak[] {
   if (nameOfMost === undefined) return []
@@ -141,7 +151,10 @@ function joinStreaks(streaks: readonly Streak[], { name, nameOfMost }: RequestKi
     }))
 }
 
-/** Returns the answer on one streak, or undefined if the streak proves nothing and cannot grow any more. */
+/**
+ * Returns the answer on one streak, or undefined if the streak proves nothing and is not worth waiting for. Only tries
+ * within `serving` count, which are the times in which the node had to serve such requests.
+ */
 function judgeStreak(
   history: RunHistory,
   streak: Streak,
@@ -154,11 +167,13 @@ function judgeStreak(
   const owed = oneAfterAnother(
     streak.tries.filter(({ start, end }) => serving.some(it => it.from <= start && end <= it.to)),
   )
-  // The next try of a request that hangs takes as long as the last one.
+  // A try is recorded only when it has ended. If the request hangs, its next try may be under way, and is assumed to
+  // take as long as the last one.
   const newest = required(streak.tries.at(-1), 'the last try of a streak')
   const isRecent = newest.end + (newest.end - newest.start) > lastRoundAt - limitMs
   const mayGoOn = streak.answers === 0 && isRecent && timelineOf(history, node).damagedAt > lastRoundAt
-  // The runner repeats a failed request as long as the run lasts, also where no try can count.
+  // The runner repeats a failed request until the run ends, even at a node that need not serve it. So a streak keeps
+  // the run going only for `REPEATS` times the limit, counted from when its tries could first count.
   const healthyAt = healthOf(history).get(node)?.at(-1)?.from ?? beganAt
   const isOpen = mayGoOn && lastRoundAt < Math.max(beganAt, healthyAt, streak.owedFrom) + REPEATS * limitMs
   if (owed.length < REPEATS) return isOpen ? passes('no request kept failing', true) : undefined
@@ -176,11 +191,13 @@ function judgeStreak(
     premises: ['disk'],
     symptom: 'lasting-error',
   } as const
+  // The streak must have lasted longer than the limit, and beyond the time that the process had for its start.
   const missedMs = Math.min(totalMs(partsInside(serving, time)) - limitMs, last.start - streak.owedFrom)
   if (missedMs <= 0) return mayGoOn ? doubts('too-short', said, isOpen) : undefined
   const answer = missedLimit(history, { ...time, node, missedMs }, said)
   if (answer.holds === false) return answer
-  // A young testnet keeps any machine busy (ADR 10).
+  // A testnet that has just started keeps any machine busy. So a streak that ended before the faults, and that a late
+  // machine explains, does not even make the run inconclusive (ADR 10).
   if (answer.cause === 'late-machine' && time.to <= injecting && !mayGoOn) return undefined
   return { ...answer, isOpen: mayGoOn }
 }

@@ -11,10 +11,11 @@ import { effectsOf, unprovenBarriers } from './effects.ts'
 
 /** Returns whether the faults in these spans are known to have taken effect, so that a limit may demand their harm. */
 function didHarm(history: RunHistory, spans: readonly TimeSpan[]): boolean {
-  // All faults count for the recovery.
+  // A fault counts for a span that it overlaps. For a span of the recovery, all earlier faults count.
   const isInside = (window: Window): boolean =>
     spans.some(({ from, to }) => window.from <= to && (from <= window.gone || from >= history.calm.from))
-  // That transactions were executed says nothing about the faults beside them.
+  // A fault that only sends transactions nearly always takes effect, which says nothing about the other faults. So it
+  // counts only if there are no others.
   const isOnlyLoad = history.compiled.values().every(onlySends)
   const hasEffect = effectsOf(history).some(
     ({ window, holds }) => holds && isInside(window) && (isOnlyLoad || !onlySends(window.compiled)),

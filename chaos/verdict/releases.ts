@@ -37,7 +37,10 @@ function comparePrograms({ imagesBefore = [], images = [] }: RunRecord, node: st
 
 const SAME_PROGRAM = 'both releases are the same program'
 
-/** A program may start another one that its arguments name, so a change of the version counts more than its digest. */
+/**
+ * Returns whether nothing changed. A wrapper may start another client depending on its arguments, so an unchanged
+ * digest counts only if the reported version stayed the same too.
+ */
 const isSameProgram = ({ versions, programs }: ReleaseReport): boolean => versions.length < 2 && programs === 'same'
 const showsChange = ({ versions, programs }: ReleaseReport): boolean => versions.length > 1 || programs === 'different'
 

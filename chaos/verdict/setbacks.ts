@@ -32,8 +32,8 @@ export const setbacksOf = oncePerHistory((history): readonly Setback[] =>
 )
 
 /**
- * Sets `causedAt` of each answer to the end of the process before the loss. A loss often shows only after the fork that
- * it has caused.
+ * Sets `causedAt` of each answer to the last time before it at which a process of its nodes ended. A loss of blocks
+ * often shows only after the fork that it has caused, and the verdict should still name the loss first.
  */
 export function datedByRestart(history: RunHistory, result: CheckResult): CheckResult {
   const ends = [
@@ -57,14 +57,16 @@ function* setbacksIn(
   { name, processes, damagedAt, partlyEnded }: NodeTimeline,
 ): Generator<Setback> {
   /**
-   * The node's highest final block so far. `wasOnChain` is needed because a node that syncs may know of a final block
-   * before it has that block.
+   * The node's highest final block so far. `isOn` tests whether a chain contains it, and `since` is when the node first
+   * reported it. A node that syncs may know of a final block before it has that block, so its absence from the node's
+   * chain counts only once it `wasOnChain`.
    */
   let best:
     | { block: BlockRef; isOn: ReturnType<typeof containmentTest>; wasOnChain: boolean; since: number }
     | undefined
   for (const [index, { answers, mayHaveLostData, mayLackBlocks }] of processes.entries()) {
     const before = processes[index - 1]?.answers.at(-1)?.chain
+    // `lost` is the number of final blocks that this process started without. A fault may allow some, as in a rollback.
     const lost =
       before && best
         ? blocksAbove(before, required(answers[0], 'the first answer of a process of', name).chain.height) -
@@ -75,7 +77,7 @@ function* setbacksIn(
     let previous: Setback | undefined
     for (const { at, chain, status } of answers) {
       const { finalized, head } = status
-      // A node may notice damage long after its start, and begin again then.
+      // A node may notice damaged files long after its start, and only then discard its blocks and sync again.
       if (best && at > damagedAt && finalized.height < best.block.height) best = undefined
       const isLower = best !== undefined && finalized.height < best.block.height
       if (best && (isLower || (best.wasOnChain && best.isOn(chain) === false))) {
@@ -83,7 +85,7 @@ function* setbacksIn(
           block: { hash, height },
           since,
         } = best
-        // Its sidecar runs on when a fault ends the client's process.
+        // If a fault has ended only one of the node's processes, the samples show no new process, but it is a restart.
         isRestart ||= partlyEnded.some(({ from, to }) => from <= at && to >= since)
         const what = isLower
           ? `${isRestart ? 'came back from a restart with' : 'went back to'} the final height ${finalized.height} instead of ${height}`
@@ -98,7 +100,7 @@ function* setbacksIn(
           previous = setback
           continue
         }
-        // What it finalizes from here on is judged by itself.
+        // The loss is reported once. Later answers are compared only with what the new process finalizes.
         best = undefined
       }
       isRestart = false

@@ -33,10 +33,13 @@ const timeFigures: Partial<Record<Figure, 'time' | 'blocks' | 'rate'>> = {
   transactionRate: 'rate',
 }
 
-/** Returns one answer, or one for each node that does not keep the limit. */
+/**
+ * Returns one answer, or one for each node that does not keep the limit. A metric with both a lower and an upper bound
+ * gets the answers on each of them.
+ */
 export function judgeBounds(limit: Limit, judged: JudgedPhase): Answer[] {
   const { atLeast, atLeastTimes, atMost, atMostTimes, ...rest } = limit
-  // The lowest value of a metric has to keep the one bound, and its highest value the other.
+  // A metric is measured by its lowest sample for a lower bound, and by its highest for an upper bound.
   if (limit.figure === 'metric' && isLowerBound(limit) && (atMost ?? atMostTimes) !== undefined)
     return [
       ...judgeBounds({ ...rest, atLeast, atLeastTimes }, judged),
@@ -49,8 +52,8 @@ export function judgeBounds(limit: Limit, judged: JudgedPhase): Answer[] {
   if (!selected) return [compare(limit, judged).answer]
   if (selected.length === 0)
     return [doubts('missing-data', `${figures[limit.figure].title}: the limit selects no node that is judged`)]
-  // A selection cannot leave out the nodes that the seed chose for a kill, so nodes that were down are skipped here.
-  // But without a selection, every node must reach its share of the blocks.
+  // Nodes that were down for the whole phase are skipped, because the user cannot leave out the nodes that a kill picks
+  // at random. The exception is `blockShare` without `select`, which every validator must reach.
   const running = selected.filter(
     node => (limit.figure === 'blockShare' && !limit.select) || !wasDown(history, node, spans),
   )
@@ -121,11 +124,15 @@ function judgeValue(
 ): Answer {
   const isLow = value < atLeast
   const isHigh = value > atMost
+  // Missing data matters only if it could change the result. A higher true value could make up for one that is too low,
+  // or break an upper bound that seems kept. The same goes for a lower true value, the other way round.
   const unseen =
     (isLow || (!isHigh && atMost < Infinity) ? mayBeHigher : undefined) ??
     (isHigh || (!isLow && atLeast > 0) ? mayBeLower : undefined)
   if (unseen) return doubts('missing-data', `${text}, but ${unseen}`, isPending)
   if (!isLow && !isHigh) return passes(text)
+  // With `total`, the value is a count of blocks divided by that total. `p` is the probability that a chain which is
+  // exactly at the bound has a count that is this far off, or further.
   const count = Math.round(value * (total ?? 0))
   const chanceIn = (blocks: number): number =>
     isLow ? poissonAtMost(count, atLeast * blocks) : poissonAtLeast(count, atMost * blocks)
@@ -133,23 +140,26 @@ function judgeValue(
   if (p >= FAILS_BELOW || (isLow && value + hidden >= atLeast))
     return doubts('too-short', `${text}; in so short a time that may be chance`)
   const kind = timeFigures[figure]
-  // The broken bound demands that the chain suffers, as `atLeast` on a lag does.
+  // Some bounds demand that the fault hurts the chain: `atLeast` on a time, a lag or a reorg, and `atMost` on a rate.
   const isHarmDemanded = kind ? isLow !== (kind === 'rate') : isLow && figure === 'reorgDepth'
-  // A lower bound may still be reached while the phase goes on.
+  // More time may still bring the value within its bounds, for example a count that is too low so far.
   const isOpen = (isProvisional ?? isLow) && history.lastRoundAt < history.deadline
   if (isHarmDemanded) return missedHarm(history, during === 'recovery' ? [faultSpanOf(history)] : spans, text, isOpen)
-  // Figures such as the peers or the reorgs of a node depend on the others too.
   const arose = {
     from: required(spans[0], 'the first span of a phase').from,
     to: required(spans.at(-1), 'the last span of a phase').to,
   }
+  // A late machine does not excuse the remaining figures. `suspects` is empty, which stands for any node, because a
+  // figure such as the reorg depth of one node depends on the others too.
   if (!kind) return fails('promise', { text, arose, suspects: [] }, isOpen)
-  // Only the time that was lost in a pause accounts for it.
+  // A long pause is excused only by the time that the machine lost during that pause, and not elsewhere in the phase.
   const pauses = (figure === 'longestPause' ? pausesIn(history, spans) : [])
     .filter(({ from, to }) => to - from > atMost)
     .map(time => missedLimit(history, { ...time, missedMs: time.to - time.from - atMost }, text))
   const worstPause = pauses.find(({ holds }) => holds === false) ?? pauses[0]
   if (worstPause) return worstPause
+  // The miss is converted into the time that the machine must have lost to explain it. For a rate of 6 where 10 is
+  // demanded, that is 40% of the phase. For a lag that is 3 blocks too high, it is 3 block intervals.
   const missedMs =
     kind === 'rate'
       ? phase.ms * (1 - value / atLeast)

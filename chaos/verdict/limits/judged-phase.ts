@@ -26,7 +26,10 @@ export interface Measure {
   readonly node?: string | undefined
   readonly format?: (value: number) => string
   readonly detail?: string
-  /** The number of blocks of which the value is a share, if it varies by chance. */
+  /**
+   * Present if the value is a count of blocks that varies by chance, divided by this number. For the block rate, that
+   * is the number of blocks that were expected in the phase.
+   */
   readonly total?: number | undefined
   /** Why the true value may be higher, or lower, by any amount. */
   readonly mayBeHigher?: string | undefined
@@ -38,6 +41,6 @@ export interface Measure {
    * too low.
    */
   readonly isProvisional?: boolean
-  /** By how much the true value may be higher, as when the samples were too far apart to show its peak. */
+  /** The true value may be higher by up to this much, as when the samples were too far apart to show its peak. */
   readonly hidden?: number
 }

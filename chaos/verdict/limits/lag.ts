@@ -22,16 +22,18 @@ export function lagIn(history: RunHistory, spans: readonly TimeSpan[], nodes: re
   const hasHalted = (node: string, at: number) => history.halts.some(it => it.node === node && isWithin([it], at))
   for (const [index, round] of roundsIn(history, spans)) {
     const highest = highestHead(round)
+    // The first test only saves work. A node that has halted for an upgrade is meant to stay behind.
     for (const { name, height, seenAt } of round.views)
       if (highest - height > (lag ?? -1) && nodes.includes(name) && !hasHalted(name, seenAt))
+        // The node is compared with the height that the chain had when the node answered, and not with later answers.
         lag = Math.max(lag ?? 0, history.blocksBetween(height, highestUntil(history.rounds, index, seenAt)))
   }
   return lag
 }
 
 /**
- * Returns by how many blocks a lag may have been larger than `lagIn` says: the most that the chain grew between answers
- * of a round.
+ * Returns by how many blocks a lag may have been larger than `lagIn` says: the most that the chain can have grown
+ * between the oldest and the newest answer of a round.
  */
 export function hiddenLagIn(history: RunHistory, spans: readonly TimeSpan[]): number {
   const { rounds, blocksBetween } = history
@@ -39,6 +41,7 @@ export function hiddenLagIn(history: RunHistory, spans: readonly TimeSpan[]): nu
     const oldest = Math.min(...round.answeredAt.values())
     const newest = Math.max(...round.answeredAt.values())
     if (newest - oldest <= MOMENT_MS) return most
+    // The chain was at most as high as in the first later round that has no answer from before `newest`.
     const isFresh = ({ views }: RunRound) => views.length > 0 && views.every(({ seenAt }) => seenAt >= newest)
     const later = rounds.find((other, place) => place > index && isFresh(other)) ?? rounds.at(-1)
     const highest = Math.max(highestHead(round), highestHead(later))
@@ -46,7 +49,10 @@ export function hiddenLagIn(history: RunHistory, spans: readonly TimeSpan[]): nu
   }, 0)
 }
 
-/** Returns the highest head of a round, as far as the answers show that the chain had reached it by that time. */
+/**
+ * Returns the highest head that a node had shown by `time`, but no more than the highest head of the round `index`. It
+ * goes back from that round until it meets one whose answers all came by then.
+ */
 function highestUntil(rounds: readonly RunRound[], index: number, time: number): number {
   let highest = 0
   for (let place = index; place >= 0; place--) {

@@ -38,6 +38,7 @@ export function checkOwnLimits(history: RunHistory): CheckResult {
     return phases.flatMap(judged => {
       const isRunning = judged.spans.some(({ to }) => to >= history.ended)
       const { name } = judged.phase
+      // The phase `during` becomes "during the faults", and the phase of a fault `cut` becomes "during cut".
       const during =
         name === 'after'
           ? timePhrasesOf(history).after
@@ -59,8 +60,8 @@ export function checkOwnLimits(history: RunHistory): CheckResult {
 }
 
 /**
- * Returns whether the journal was cut off, and the missing rest of the phase could still have met the limit. That is
- * never so for an upper bound on a reorg or a lag, because the worst value counts.
+ * Returns whether the journal was cut off, and the missing rest of the phase could still have changed the answer. An
+ * upper bound on a reorg or a lag is exempt, because the worst value counts and a broken bound stays broken.
  */
 function mayHaveChanged(limit: Limit, history: RunHistory, isRunning: boolean) {
   const { figure, during } = limit
@@ -68,6 +69,7 @@ function mayHaveChanged(limit: Limit, history: RunHistory, isRunning: boolean) {
   const isWorstCase = (figure === 'reorgDepth' || figure === 'lag') && !isLowerBound(limit)
   if (ended !== record.cutOffAt || isWorstCase) return false
   const limitedFaults = compiled.values().filter(({ fault }) => during === 'faults' || during === writtenName(fault))
+  // The phase is incomplete if it was still going on, or if one of its faults had not been injected yet.
   return isRunning || limitedFaults.some(fault => windows.every(window => window.compiled !== fault))
 }
 
@@ -77,6 +79,7 @@ function phasesFor(limit: Limit, history: RunHistory): JudgedPhase[] {
   const { windows, ended } = history
   if (during === 'recovery')
     return [judgedPhase(history, 'after', [{ from: recoveryStart(limit, history), to: ended }])]
+  // In an experiment without faults, the limit applies to the time in which the run only observes.
   if (history.compiled.size === 0)
     return [judgedPhase(history, 'after', [{ from: faultSpanOf(history).to, to: ended }])]
   const repetitions = windows.filter(({ compiled }) => writtenName(compiled.fault) === during)
@@ -95,8 +98,9 @@ function phasesFor(limit: Limit, history: RunHistory): JudgedPhase[] {
   const whole = judgedPhase(history, name, spans)
   if (is !== 'advances' || whole.phase.finalized === 0) return [whole]
 
-  // A short stretch may finalize nothing by chance, but one in which finality stood still is not made up for by
-  // the others.
+  // Finality has advanced in the phase as a whole, but it may have stopped for good under a later fault. So a rest in
+  // which nothing was finalized is judged as a phase of its own. A short rest may finalize nothing by chance, and
+  // counts only if the quorum was missing in it.
   const rests = restsOf(spans, windows.map(heldByAll))
     .filter(span => isLong(history, span) || lacksQuorum(history, span))
     .map(span => {
@@ -107,9 +111,12 @@ function phasesFor(limit: Limit, history: RunHistory): JudgedPhase[] {
 }
 
 /**
- * Returns the time from which a limit on the recovery counts. The lag counts from the first stable head, because nodes
- * catch up until then. Reorgs count from the first fault, because the first of them come while the last fault is being
- * lifted. Ordinary load is waited for only if it is the only fault, or if the limit compares with the time before it.
+ * Returns the time from which a limit on the recovery counts, which is usually the end of the last fault.
+ * - The lag counts from the heal, because nodes catch up until then.
+ * - Reorgs count from the first fault, because nodes begin to switch branches while a cut is still being lifted.
+ * - A fault that only sends ordinary transactions may outlast the others, and the recovery then begins without waiting
+ *   for it. It is waited for only if there is no other fault, or if the limit is a multiple of the value before the
+ *   faults, which was measured without that load.
  */
 function recoveryStart({ figure, atLeastTimes, atMostTimes }: Limit, history: RunHistory): number {
   const isOnlyLoad = history.windows.every(({ compiled }) => compiled.traits.isOrdinaryLoad)
@@ -120,8 +127,8 @@ function recoveryStart({ figure, atLeastTimes, atMostTimes }: Limit, history: Ru
 }
 
 /**
- * Judges a limit on `finality`. Votes that were cast before a phase may finalize blocks in it, so such blocks prove
- * neither that finality advances nor that it stalls.
+ * Judges a limit that says that finality `advances` or `stalls`. Votes that were cast before a phase may finalize
+ * blocks in it, so such blocks prove neither.
  */
 function judgeFinality(limit: Limit, judged: JudgedPhase): Answer {
   const { is } = limit
@@ -154,8 +161,9 @@ function judgeFinality(limit: Limit, judged: JudgedPhase): Answer {
 }
 
 /**
- * Returns whether the quorum was missing, and nothing was finalized in the second half of the span. The votes of
- * validators that are gone count when those of the others arrive, which may be some blocks later.
+ * Returns whether the quorum was missing, and nothing was finalized in the second half of the span. The first half is
+ * left out, because validators may have voted just before they were stopped or cut off. The votes of the others can
+ * complete that quorum some blocks later.
  */
 function comesToAStand(history: RunHistory, { from, to }: TimeSpan): boolean {
   const rest = phaseOf(history, 'during', [{ from: (from + to) / 2, to }])
@@ -163,8 +171,9 @@ function comesToAStand(history: RunHistory, { from, to }: TimeSpan): boolean {
 }
 
 /**
- * Returns the rest of each span, from every moment in it at which a fault begins or ends. Finality may pause during a
- * span, but must not stop.
+ * Returns the *rests* of the spans: the time from each moment at which a fault begins or ends until the end of its
+ * span. With one fault from 0 to 60 s and another from 20 to 40 s, the rests begin at 0, 20 and 40 s, and all end at 60
+ * s.
  */
 function restsOf(spans: readonly TimeSpan[], faults: readonly TimeSpan[]): TimeSpan[] {
   const edges = [...new Set(faults.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
@@ -172,8 +181,9 @@ function restsOf(spans: readonly TimeSpan[], faults: readonly TimeSpan[]): TimeS
 }
 
 /**
- * Returns whether the only blocks finalized may be due to votes from before the phase. Finality then neither advances
- * nor stalls, unless many blocks followed and none of them became final.
+ * For a phase without certain progress, returns whether blocks still became final in it, possibly by votes from before
+ * the phase. The result is then unclear. A long span does not count, because its own blocks should have become final
+ * too.
  */
 function isFinalizedOnlyEarly(history: RunHistory, spans: readonly TimeSpan[]): boolean {
   const firstReports = new Map<string, number>()

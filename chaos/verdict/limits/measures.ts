@@ -43,7 +43,8 @@ export const measures: Readonly<Record<Figure, Measurement>> = {
     const { history, spans } = judged
     const depths = spans.flatMap(span => [...deepestReorgs(history, span)].filter(([name]) => name === (node ?? name)))
     const [deepest, depth = 0] = depths.sort((a, b) => b[1] - a[1])[0] ?? []
-    // Blocks that all nodes lost in a crash were reverted too, although no node reports that.
+    // Blocks that all nodes lost in a crash were reverted too, although no node reports that. They count for a limit
+    // that selects no node, and whose phase lasts until the end of the run.
     const isWhole = !node && spans.some(({ to }) => to >= history.ended)
     const lost = Math.max(0, ...(isWhole ? lostStretches(history) : []).map(({ heights }) => heights.length))
     const unseen = history.names.filter(
@@ -54,6 +55,7 @@ export const measures: Readonly<Record<Figure, Measurement>> = {
   },
   blockRate: judged => {
     const { testnet } = judged.history.record
+    // Unless validators produce in a rotation, the number of blocks varies by chance.
     const total = hasRotation(testnet) ? undefined : judged.phase.ms / testnet.blockIntervalMs
     return { value: judged.phase.blockRate, total, mayBeHigher: unanswered(judged, undefined, 'at the end') }
   },
@@ -75,6 +77,7 @@ export const measures: Readonly<Record<Figure, Measurement>> = {
     const total = blocksIn(judged.phase)
     const blocks = judged.phase.producers?.find(producer => producer.node === node)?.blocks ?? 0
     const isUnlucky = node !== undefined && unluckyProducers(judged).includes(node)
+    // A share is at most 1, so with `hidden: 1` a lower bound cannot fail for a validator that was only unlucky.
     return { value: total > 0 ? blocks / total : null, total, hidden: isUnlucky ? 1 : 0 }
   },
   transactionsPerBlock: ({ phase }, node) => ({
@@ -96,8 +99,9 @@ export const measures: Readonly<Record<Figure, Measurement>> = {
 }
 
 /**
- * Names the running nodes that gave no samples. Heights only grow, so for them only a silence at the end of the
- * phase counts.
+ * Names the running nodes that were silent for some seconds in the phase, as the reason why a figure may be too low.
+ * With `at the end`, only a silence at the end of a span counts. That suits figures that come from heights, because a
+ * later answer shows all the growth during a silence.
  */
 function unanswered({ history, spans }: JudgedPhase, node?: string, when?: 'at the end'): string | undefined {
   const isLong = (silences: readonly Silence[], time: TimeSpan): boolean =>
@@ -149,6 +153,8 @@ function unluckyProducers({ phase, history, spans }: JudgedPhase): string[] {
   const sets = spans.flatMap(span => validatorSetsIn(history, span))
   const leastShare = (node: string): number =>
     Math.min(...sets.map(set => (set.get(node) ?? 0) / weightIn(set, names) || 0))
+  // `turns` is the number of blocks that the validator should have had by its weight. Where producers are drawn by
+  // chance, it gets none of them with the probability e^-turns.
   const mayHaveNone = (turns: number): boolean =>
     hasRotation(history.record.testnet) ? turns < REPEATS : Math.exp(-turns) > FAILS_BELOW
   return all

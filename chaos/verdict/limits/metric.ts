@@ -43,7 +43,7 @@ export function measureMetric({ history, spans }: JudgedPhase, node: string | un
   return { ...worst, ...certaintyOf(limit, history, spans, measured.find(({ isMissing }) => isMissing)?.node) }
 }
 
-/** Explains a phase that is over, and was too short for the samples that the limit needs. */
+/** Explains a phase that is over, and was too short for the samples that the limit needs. A rate needs two of them. */
 function whyTooShort({ measure }: Limit, history: RunHistory, spans: readonly TimeSpan[]): Pick<Measure, 'detail'> {
   const intervalMs = usageIntervalMs(history)
   const neededMs = measure === 'rate' ? 2 * intervalMs : intervalMs
@@ -59,8 +59,8 @@ function hasServed(stretches: Stretches, { metric = '', dividedBy, measure }: Li
 }
 
 /**
- * Tells whether the node was healthy for long enough to be sampled twice. For the last value, that must be so at
- * the end.
+ * Tells whether a value can be demanded of the node, because it was healthy for long enough to be sampled twice. With
+ * `measure: end`, that healthy time must last until the end of the phase.
  */
 function owesValue(history: RunHistory, node: string, spans: readonly TimeSpan[], { measure }: Limit): boolean {
   const health = healthOf(history).get(node) ?? []
@@ -92,6 +92,7 @@ function certaintyOf(
   spans: readonly TimeSpan[],
   missing: string | undefined,
 ): Omit<Measure, 'value'> {
+  // A rate or a last sample changes as the phase goes on. Without `measure` the worst sample counts, which stays.
   const isProvisional = limit.measure !== undefined
   if (!missing) return { isProvisional }
   const why = `${missing} served no value ${limit.measure === 'end' ? 'at the end' : 'in that time'}`

@@ -23,8 +23,8 @@ export const longestPauseIn = (history: RunHistory, spans: readonly TimeSpan[]):
   largest(pausesIn(history, spans).map(({ from, to }) => Math.round(to - from)))
 
 /**
- * Returns the largest distance between the head of `node`, or of any node, and its newest final block. A node that is
- * syncing is left out, because both of its blocks are old.
+ * Returns the largest distance between the head of `node`, or of any node, and its newest final block. A node whose
+ * head is below another node's final block is still syncing, and is left out.
  */
 export function finalityLagIn(history: RunHistory, spans: readonly TimeSpan[], node?: string): number | null {
   const lags = history.rounds
@@ -48,7 +48,7 @@ export const emptySlotsIn = (history: RunHistory, spans: readonly TimeSpan[]): E
  */
 export function transactionRateIn(history: RunHistory, phase: readonly TimeSpan[]): number | null {
   const { blocks, record } = history
-  // Outside of this time the blocks are empty because nothing is sent.
+  // Only the time in which a workload was sending counts. Before and after it, the blocks are empty anyway.
   const { from = -Infinity, to = record.ownWorkload?.endedAt ?? Infinity } = record.workload?.sending ?? {}
   const spans = partsInside(phase, { from, to })
   const ms = totalMs(spans)

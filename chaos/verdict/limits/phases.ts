@@ -26,7 +26,8 @@ export function phasesOf(history: RunHistory): PhaseFigures[] {
   const { began, injecting, faults, ended, windows } = history
   if (!faults) return [phaseOf(history, 'before', [{ from: began, to: Math.min(injecting, ended) }])]
   const steady = [{ from: began, to: injecting }]
-  // A slot whose block a fault took later was not missed before the faults.
+  // The empty slots of the steady state are counted on the chain as it was before the faults. A later reorg may revert
+  // one of its blocks, but that slot was not missed.
   const finalChain = lastChain(history.blocks, history.before)
   const missedSlots = emptySlotsIn({ ...history, finalChain, ended: injecting }, steady)?.length ?? null
   return [
@@ -52,8 +53,8 @@ export function heldByAll({ compiled, record, from, to }: Window): TimeSpan {
 }
 
 /**
- * Returns the times in which any of the faults was in force, in order and without overlaps. Steps, transactions and
- * implied upgrades count only if there is no other fault.
+ * Returns the times in which any of the faults was in force, in order and without overlaps. The user's commands, faults
+ * that only send transactions, and upgrades that Trellis has added count only if there is no other fault.
  */
 export function inForce(windows: readonly Window[]): TimeSpan[] {
   const others = windows.filter(
@@ -62,7 +63,7 @@ export function inForce(windows: readonly Window[]): TimeSpan[] {
   return unionOf((others.length > 0 ? others : windows).map(heldByAll))
 }
 
-/** Returns the figures of one phase. The lag is measured at `nodes`, which are all running nodes by default. */
+/** Returns the figures of one phase. The lag is measured at `nodes`, which are all nodes by default. */
 export function phaseOf(
   history: RunHistory,
   name: string,
@@ -90,8 +91,8 @@ export function phaseOf(
 }
 
 /**
- * Returns the growth of the highest chain over all rounds in the spans. In a round without any answer it has its last
- * known height.
+ * Returns how fast the highest chain grew in the spans, where 1 means one block in each block interval. In a round
+ * without any answer, the chain counts with its last known height.
  */
 function blockRateIn({ rounds, record, blocksBetween }: RunHistory, spans: readonly TimeSpan[]): number | null {
   const firstAnswerAt = rounds.find(({ views }) => views.length > 0)?.at ?? Number.POSITIVE_INFINITY
@@ -102,7 +103,7 @@ function blockRateIn({ rounds, record, blocksBetween }: RunHistory, spans: reado
     const first = inside[0]
     const last = inside.at(-1)
     if (!first || !last) continue
-    // Nodes that were all down may come back with a shorter chain, which then grows from there.
+    // If all nodes were down when the span began, they may come back with a shorter chain. Growth counts from there.
     const back = first.views.length === 0 ? inside.find(({ silent }) => silent.length === 0) : undefined
     const lowest = Math.min(heightAt(rounds, first.at), back ? highestHead(back) : Infinity)
     blocks += blocksBetween(lowest, heightAt(rounds, last.at))
@@ -112,14 +113,14 @@ function blockRateIn({ rounds, record, blocksBetween }: RunHistory, spans: reado
 }
 
 /**
- * Returns how many heights any node finalized in the spans, or null if there are too few samples. Earlier votes may
- * still finalize blocks at the start of a span, and returning nodes report old blocks late. So only a block that was
- * made in a span was certainly finalized in it.
+ * Returns how many heights any node finalized in the spans, or null if there are too few samples. At the start of a
+ * span, votes from before it may still finalize blocks, and returning nodes report old blocks late. So that start is
+ * skipped, except at the beginning of the run, or if a block that was made in the span also became final in it.
  */
 function finalizedIn(history: RunHistory, spans: readonly TimeSpan[]): number | null {
   const { rounds, record } = history
   const { blocks, blockIntervalMs, checkpointInterval } = record.testnet
-  // Votes count at the end of their epoch, or of the next one.
+  // With duties, as in Ethereum, votes take effect only at the end of their epoch, or of the next one.
   const countedMs = blocks === 'duties' ? 2 * checkpointInterval * blockIntervalMs : 0
   const grown = spans.flatMap(({ from, to }) => {
     const inside = rounds.filter(({ at, digests }) => at >= from && at < to && digests.size > 0)
@@ -129,6 +130,7 @@ function finalizedIn(history: RunHistory, spans: readonly TimeSpan[]): number | 
     const [firstCounted] = counted
     if (!firstCounted || counted.length < 2) return []
     const earlier = rounds.filter(({ at, digests }) => at < from && digests.size > 0)
+    // The growth counts from the final height before the span, or from that at the first counted round.
     const already = isFromInside && earlier.length > 0 ? earlier : rounds.filter(({ at }) => at <= firstCounted.at)
     // Nodes that were wiped report less than before.
     return [Math.max(0, history.blocksBetween(highestFinalized(already), highestFinalized(counted)))]
@@ -137,8 +139,8 @@ function finalizedIn(history: RunHistory, spans: readonly TimeSpan[]): number | 
 }
 
 /**
- * Returns whether at most one checkpoint was finalized in the spans, and that checkpoint was made before them. Its
- * votes may come from a validator that has returned, or finality may still be advancing slowly.
+ * Returns whether the `heights` that became final in the spans are at most one checkpoint, which votes from before the
+ * spans can explain. Such progress does not contradict a limit that says that finality `stalls`.
  */
 export function isOneEarlierCheckpoint(history: RunHistory, spans: readonly TimeSpan[], heights: number): boolean {
   const { rounds, blocks, checkpointBlocks: checkpointInterval } = history
@@ -159,9 +161,9 @@ export function isOneEarlierCheckpoint(history: RunHistory, spans: readonly Time
 }
 
 /**
- * Returns for each newest finalized block in the samples of a time whether it was proposed in that time; null when that
- * is not known. With instant finality a block appears only after its votes, which may have been cast as soon as its
- * parent was there.
+ * Takes the newest final block of each sample in a span, and returns for each whether it was proposed in that span, or
+ * null if that is not known. With instant finality a block appears only after its votes. Those may have been cast as
+ * soon as its parent was there, so the parent must be from the span.
  */
 function blocksFinalizedIn({ rounds, blocks, record }: RunHistory, { from, to }: TimeSpan): (boolean | null)[] {
   const wasProposedInside = (block: BlockFacts): boolean | null =>

@@ -54,8 +54,9 @@ function judgeStep(history: RunHistory, name: string, runs: readonly CommandRun[
 }
 
 /**
- * Returns whether this step has hidden a slow heal. The heal is measured from the end of the last fault or step, so a
- * step that waits for the chain could do that.
+ * Returns whether this step has hidden a slow heal. The heal is measured from the end of the last fault or step. So a
+ * step that waits for the chain, and ends a minute after the faults, would give the nodes a minute more. To find that
+ * out, the heal is judged again as if the run had no steps.
  */
 function hidesSlowHeal({ record, windows, faults }: RunHistory, name: string): boolean {
   const steps = windows.filter(({ compiled }) => compiled.traits.commands === 'beside-nodes')

@@ -31,6 +31,7 @@ export const checkUserChecks = (history: RunHistory): NamedResult[] =>
     // The run is absent if the check never ran, so this is called only where a try is known to exist.
     const recordedRun = (): CheckRun => required(run, 'the run of check', name)
     const outages = outagesOf(history, check.node)
+    // A check of one node cannot get an answer while a fault has stopped that node, so such misses are skipped.
     const { skipped = [], counted = [] } = Object.groupBy(run?.misses ?? [], miss =>
       hasNoResult(miss) && outages.some(({ from, to }) => from <= miss.to && miss.from < to) ? 'skipped' : 'counted',
     )
@@ -47,6 +48,7 @@ export const checkUserChecks = (history: RunHistory): NamedResult[] =>
     if (answers.length === 0 && lastSkipped && !recordedRun().passes.some(({ from }) => from >= lastSkipped.to))
       answers.push(doubts('missing-data', `the check ${name} had no answer since a fault stopped ${check.node}`))
     if (everyMs && answers.length === 0) answers.push(...unmetFaults(history, recordedRun(), skipped))
+    // A check that runs only once, at the end, may depend on what a failed step should have done.
     const isMoot = !everyMs && failedStep(history.record)
     const tries = plural(run?.tries ?? 0, 'time')
     const repeated =
@@ -87,7 +89,11 @@ function outagesOf(history: RunHistory, node: string | undefined): TimeSpan[] {
   }))
 }
 
-/** Returns an excuse that may have taken the transactions of a step from the nodes before they were in a block. */
+/**
+ * Returns an interruption, such as an eviction, between the first step and the heal. A *step* is a command of the user
+ * that the experiment runs, and a final check may look for its transactions. The interruption may have dropped those
+ * before they were in a block.
+ */
 function findLostStep(history: RunHistory): Excuse | undefined {
   const { windows, record } = history
   const steps = windows.filter(({ compiled }) => compiled.traits.commands === 'beside-nodes')
@@ -126,12 +132,15 @@ function judgeMiss(history: RunHistory, check: UserCheck, run: CheckRun, miss: C
   const said = { text: `the check ${name} ${what}${when}`, at: to, arose: { from, to } }
   if (cannotTell) return doubts('failed-command', said)
   if (exitCode !== undefined) return fails('promise', said)
-  // The try timed out, and the record does not show how much longer it needed. It is assumed to have waited for a CPU
-  // as much as the runner did. If that took half of its time, a busy machine explains the miss.
+  // The try timed out, and the record does not show how much longer it needed. A busy machine counts as the cause if it
+  // has cost the try half of its time, or all that it took beyond the slowest successful try.
   const share = runnerShare(record, { from, to })
   const missedMs = Math.min((to - from) / 2, to - from - run.slowestMs)
+  // The try is assumed to have waited for a CPU as much as the runner did. With a `share` of 0.75, work of 1 s waits
+  // for 3 s.
   const isStarved = run.slowestMs * share > missedMs * (1 - share)
   if (isStarved) return doubts('late-machine', { ...said, text: `${said.text}, but the machine was busy` })
+  // After the last sample, nothing shows whether the machine was late.
   if (to - lastRoundAt >= missedMs)
     return doubts('missing-data', { ...said, text: `${said.text}, past the last sample` })
   return missedLimit(history, { from, to, missedMs }, said)

@@ -34,7 +34,8 @@ export function alarmText(history: RunHistory, node: string, { name, process, at
       at <= exit.at &&
       at >= shutdownOf(exit).from - EXIT_SEEN_MS,
   )
-  // An upgrade counts as a fault only from its swap, which follows the halt.
+  // An upgrade counts as a fault only from when the program is replaced, which is after the node has halted for it. An
+  // alarm during that halt would otherwise be described as coming before the faults.
   const isInHalt = history.halts.some(halt => halt.node === node && halt.from - POLL_MS <= at && at <= halt.to)
   const isBeforeSwap = isInHalt && at < (history.faults?.from ?? 0)
   const inRun = isBeforeSwap ? 'when it halted for the upgrade' : moment(history, at)
@@ -53,7 +54,8 @@ export function alarmLines({ text, lines }: Alarm): string[] {
     .replaceAll(/(?<=\w)\(.{40,}\)(?= \S+\.go:\d+$)/gm, '(…)')
     .replaceAll('\t', '  ')
     .split('\n')
-  // Before its stack, the message of a panic may go on with a dump of many lines.
+  // The lines up to the header of the stack are dropped, because a panic's message may include a long dump. So are the
+  // frames of the panic mechanism itself.
   const stackAt = joined.findIndex(line => /^goroutine \d+ .*\[running/.test(line))
   const cause = joined.slice(
     Math.max(
@@ -65,8 +67,8 @@ export function alarmLines({ text, lines }: Alarm): string[] {
 }
 
 /**
- * Returns a remark for each different panic of this run that has only failed a transaction. All nodes that execute it
- * log the same.
+ * Returns a remark for each different panic of this run that has only failed a transaction. Every node that executes
+ * the transaction logs the same panic, so similar texts are merged.
  */
 export function transactionPanicRemarks(history: RunHistory): readonly string[] {
   const texts = history

@@ -14,8 +14,8 @@ import { crashPremises } from '../excuses.ts'
 import { alarmLines, alarmText, assertionRemarks, transactionPanicRemarks } from './alarm-text.ts'
 
 export function checkAlarms(history: RunHistory): CheckResult {
-  // Only generated transactions are meant to be absurd. In a run without them, a panic in a transaction counts like any
-  // other panic.
+  // A client may recover from a panic in a transaction, and only fail that transaction. That is accepted if the run has
+  // generated transactions, which are meant to be absurd. Otherwise it counts like any other panic.
   const isProvoked = history.record.generator !== undefined
   const all = history
     .events('alarm')
@@ -30,14 +30,15 @@ export function checkAlarms(history: RunHistory): CheckResult {
       text: alarmText(history, node, event),
       why: whyAllowed(history, node, event),
     }))
-    // The earlier run that provoked such a panic has already reported it.
+    // Such a panic may also stem from the generated transactions of an earlier run, which has already reported it.
     .filter(({ event, why }) => !(why && event.name === TRANSACTION_PANIC_ALARM && event.at < history.countsFrom))
-  // Built-in nodes raise no alarms.
+  // Only clients have `start` events. Built-in nodes raise no alarms, so they get no finding.
   if (all.length + history.events('start').length === 0) return { answers: [] }
   const counted = all.filter(({ why }) => !why)
   const violations = counted.map(({ node, event, text }) => {
     const limit = `if that is by design, set \`client.exec.alarms.${event.name}.except\``
-    // A watchdog may panic, but it reports no race and violates no assertion.
+    // A panic has the excuses of a crash. For example, a client's watchdog may panic because Trellis has held a thread.
+    // That cannot explain a race or a violated assertion.
     const ofPanic = event.name === PANIC_ALARM && { premises: crashPremises }
     return { at: event.at, nodes: [node], text, evidence: alarmLines(event), limit, ...ofPanic }
   })
@@ -66,7 +67,8 @@ export const hasEndedWith = ({ reason, sent }: NodeExit, { lines: [first = ''] }
  */
 function whyAllowed(history: RunHistory, node: string, { name, at, isUnprovoked }: Alarm): string | undefined {
   const { processes, mayEnd, incomplete } = timelineOf(history, node)
-  // Tools report each race and assertion once, so an early one counts for as long as its process runs.
+  // A race detector or an assertion reports each defect only once in a process. So an alarm from before the run still
+  // counts if the same process runs in it.
   if (at < Math.min(history.countsFrom, processes[0]?.startedAt ?? Infinity))
     return 'that process had ended before the run'
   if (name !== PANIC_ALARM && name !== TRANSACTION_PANIC_ALARM) return undefined

@@ -49,7 +49,7 @@ const sideHistories = oncePerHistory(history =>
   sidesOf(history).map(({ members }) => historyOf(history.record, new Set(members))),
 )
 
-/** Groups the nodes by their last final blocks. Each group has the highest final block of its members. */
+/** Groups the nodes whose last final blocks are on one chain. Each group has the highest final block of its members. */
 function sidesOf(history: RunHistory): Side[] {
   const sides: Side[] = []
   for (const name of history.expected) {
@@ -92,8 +92,8 @@ function notApart(history: RunHistory): Answer {
 }
 
 /**
- * Names the sides of a partition that finalized a block of their own in it, and later had nodes on a chain without
- * that block.
+ * Returns a failure for each side of a partition that finalized a block of its own during the cut, if some of its nodes
+ * ended on a chain without that block. `settled` are the groups in which the nodes ended.
  */
 function brokenSides(history: RunHistory, settled: readonly Side[]): Answer[] {
   const { blocks, rounds } = history

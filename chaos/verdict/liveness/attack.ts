@@ -34,7 +34,9 @@ export function checkAttack(history: RunHistory): CheckResult {
   }
 }
 
-/** A longer observation after the faults adds nothing to an attack that is over. */
+/**
+ * Returns a doubt that does not keep the run going, because observing for longer adds nothing once the attack is over.
+ */
 const tooShort = (text: string): Answer => doubts('too-short', `${text}: make the attack longer`, false)
 
 /** Checks that no victim was off the honest chain for longer than the attack allows. */
@@ -43,7 +45,8 @@ function victimsOnChain(history: RunHistory, { from, to, compiled, action }: Att
   const { recoverWithinMs: limitMs } = action
   const during = rounds.filter(({ at }) => at >= from && at <= to)
   const bystanders = full.filter(name => !compiled.targets.includes(name))
-  // Victims may share a branch, so they count for each other only when there is nobody else.
+  // The honest chain is that of the nodes that are not attacked, because the victims may all be on the attacker's
+  // branch. Only if all nodes are victims are they compared with each other.
   const referenceNodes = new Set(bystanders.length > 0 ? bystanders : full)
   const victims = compiled.targets.map(node => ({
     node,
@@ -71,8 +74,10 @@ function victimsOnChain(history: RunHistory, { from, to, compiled, action }: Att
 
 /**
  * Measures for how long a node was off the honest chain. Only the time between successive rounds in which it answered
- * counts. `lastMs` is the stretch that had not ended. `atMostMs` is the longest stretch, assuming that the node was
- * also off the chain whenever it could run and was not seen.
+ * is certain.
+ * - `longestMs` is the longest certain stretch, and `lastMs` is the one that had not ended by the last round.
+ * - `seenMs` is the time that the samples cover.
+ * - `atMostMs` is the longest stretch if the node was also off the chain whenever it could run and was not seen.
  */
 function timeOffChain(rounds: readonly RunRound[], { name, stops }: NodeTimeline, referenceNodes: ReadonlySet<string>) {
   const time = { longestMs: 0, lastMs: 0, seenMs: 0, atMostMs: 0 }
@@ -114,7 +119,7 @@ function droppedAttackers(history: RunHistory, attack: AttackWindow): CheckResul
     reached.map(node => {
       const ofPair = (changesOf.get(`${node} ${peerId}`) ?? []).map(({ event }) => event)
       const drop = ofPair.find(({ penalty }) => penalty)
-      // A victim cannot recognise a peer before they meet.
+      // The time to drop an attacker counts from the start of the attack, or from its connection if that came later.
       const metAt = ofPair[0]?.change === 'connected' ? Math.max(from, ofPair[0].at) : from
       return { node, peerId, drop, metAt, afterMs: Math.max(0, (drop?.at ?? to) - metAt) }
     }),
@@ -146,6 +151,8 @@ function droppedAttackers(history: RunHistory, attack: AttackWindow): CheckResul
 function joiningNodes(history: RunHistory, { from, to, action }: AttackWindow): CheckResult {
   const joining = [...history.newcomers].flatMap(([node, { answeredAt = Infinity, followsAt = Infinity }]) => {
     const { stops, slowed } = timelineOf(history, node)
+    // `wait` is the part of the attack between the node's first answer and its catching up. A node that another fault
+    // stopped or slowed is not judged.
     const [wait] =
       stops.length + slowed.length > 0 ? [] : partsInside([{ from: answeredAt, to: followsAt }], { from, to })
     return wait ? { ...wait, node, waitedMs: wait.to - wait.from, follows: followsAt <= to } : []

@@ -53,8 +53,9 @@ const risesOf = oncePerHistory(({ events }) => {
 const headsByNode = oncePerHistory(({ events }) => Map.groupBy(events('head'), ({ node }) => node))
 
 /**
- * Returns the waits between these heads that began before this round. The previous round has judged the time up to its
- * end, and it does not end during an unusually long wait.
+ * Returns the waits between these heads that reach into the time between the two rounds. A wait counts only from the
+ * end of the previous round, which has judged the time before. Little is lost by that, because a round does not end
+ * during an unusually long wait.
  */
 function waitsBetweenRounds({ countsFrom, began }: RunHistory, heads: readonly HeadEvent[]): Wait[] {
   return heads.flatMap((head, index) => {
@@ -83,8 +84,9 @@ function haltsOf(history: RunHistory, healthy: ReadonlySet<string>): Answer[] {
 }
 
 /**
- * Returns the hangs of a node between two rounds. As within a round, a node may take longer to leave a branch of its
- * own, or when it has lost a peer.
+ * Returns the hangs of a node between two rounds: the times in which it took no block although the chain had moved on.
+ * As in the finding `responsive`, a wait does not count if the node was on a side branch or has lost a peer, because it
+ * may then need longer.
  */
 function hangsOf(history: RunHistory, node: string): Answer[] {
   const rises = risesOf(history)
@@ -95,6 +97,8 @@ function hangsOf(history: RunHistory, node: string): Answer[] {
       .events('peer')
       .some(each => each.node === node && each.event.change === 'disconnected' && isWithin([time], each.event.at))
   return waitsBetweenRounds(history, heads).flatMap(({ head, from: since, to }) => {
+    // `above` are the chain's blocks above the node's head. The hang counts from the first of them, and only if the
+    // node fell more than `MAX_LAG_BLOCKS` behind in it.
     const above = rises.slice(lastIndexUpTo(rises, ({ height }) => height, head.height) + 1)
     const from = Math.max(since, above[0]?.at ?? Infinity)
     const missedMs = missedMsOf({ from, to }, limitMs)

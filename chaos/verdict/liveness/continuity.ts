@@ -72,13 +72,13 @@ function judgeNodeSinceLastRound(history: RunHistory, before: PreviousRound['nod
 }
 
 /**
- * Returns the answers on validators that must stay in the set, but have left it. The check `validators` cannot do this.
- * It sees only what follows the steady state, and a round may allow any validator to leave, so that the *spare* node,
- * which the soak's faults hit, can.
+ * Returns the answers on validators that must stay in the set, but have left it. The finding `validators` cannot check
+ * this, for two reasons. It sees only the changes after the steady state. And a round may allow validators to leave,
+ * which is meant only for the *spare* node, the one that the soak's faults hit.
  */
 function lostValidators(history: RunHistory, { validators = [], endedAt }: PreviousRound): Answer[] {
   const startHeight = highestHead(history.rounds.find(({ views }) => views.length > 0))
-  // A node that catches up passes through the sets of the past.
+  // A node that syncs reports the sets of old heights, so those from before this round are left out.
   const eras = history.eras.filter(({ toHeight }) => toHeight >= startHeight)
   return validators.flatMap(name => {
     const without = eras.find(({ weights }) => !weights.has(name))
@@ -93,14 +93,15 @@ function lostValidators(history: RunHistory, { validators = [], endedAt }: Previ
 
 /**
  * Returns a missed time limit if the round reached no steady state. In a first run that only makes the test invalid,
- * but this chain has had a steady state before. A heal that was excused gets one more round.
+ * but this chain has had a steady state before. If the previous round had an excuse for ending before the heal, the
+ * chain gets this round to recover.
  */
 function lostSteadyState(history: RunHistory): Answer[] {
   const { record, began: from, lastRoundAt: to } = history
   if (record.steady || record.aborted !== null || record.previous?.wasHealing) return []
   const text = `the chain has not returned to its steady state in ${span(to - from)}: ${record.notes.at(-1)}`
   const limit = 'a steady state within `steadyState.within`, as in the first round'
-  // The limit leaves room for a slow chain, so only a machine that has slowed it even more is an excuse.
+  // `steadyState.within` is generous, so a busy machine is an excuse only if it has lost half of the time.
   return [missedLimit(history, { from, to, missedMs: (1 - RULED_OUT_PACE) * (to - from) }, { text, limit })]
 }
 

@@ -31,7 +31,8 @@ export function checkCrash(history: RunHistory): CheckResult {
   const timelines = [...timelinesOf(history).values()]
   if (!can(history.record.testnet, 'exits'))
     return { answers: timelines.flatMap(timeline => unexplainedReturn(history, timeline)) }
-  // A crash that has an excuse must not hide a later one.
+  // Each node gets one answer for its crashes. Those with an excuse, and those that LeakSanitizer has made unclear, are
+  // grouped separately, so that they cannot hide a real one.
   const hasExcuse = (exit: NodeExit): boolean =>
     crashPremises.some(premise => findExcuse(history, premise, [exit.node], onsetOf(history, exit)))
   const first = [
@@ -39,7 +40,8 @@ export function checkCrash(history: RunHistory): CheckResult {
   ]
   const answers = [
     ...first.map(crashes => crashAnswer(history, crashes)),
-    // An observer outside of a node takes any closed port for its end.
+    // Where Trellis does not start the nodes, it infers a new process from a port that was closed for a while. That may
+    // have other causes, so it is only a doubt.
     ...(!can(history.record.testnet, 'starts')
       ? timelines.flatMap(timeline => (timeline.crashes.length > 0 ? [] : unexplainedReturn(history, timeline)))
       : proofsOf(timelines.flatMap(timeline => unexplainedRestarts(history, timeline)))),
@@ -73,7 +75,10 @@ function onsetOf(history: RunHistory, exit: NodeExit): TimeSpan {
   return { from: at, to: at }
 }
 
-/** Returns the answer on the crashes of one node. The first crash names the cause. */
+/**
+ * Returns the answer on the crashes of one node. It describes the first one, but prefers a real crash to a shutdown
+ * that had to be killed, which a late machine can excuse.
+ */
 function crashAnswer(history: RunHistory, crashes: FilledGroup<NodeExit>): Answer {
   const wasKilled = ({ askedBy, sent }: NodeExit): boolean =>
     askedBy !== undefined && sent?.includes('SIGKILL') === true
@@ -89,8 +94,8 @@ function crashAnswer(history: RunHistory, crashes: FilledGroup<NodeExit>): Answe
   }
   const limit = 'if that is by design, set `client.exec.stopSignal` or `client.exec.cleanExitCodes`'
   if (!wasKilled(exit)) return fails('proof', { ...said, limit })
-  // The record does not show how much longer the shutdown needed. It is excused if the process lost most of its time to
-  // a late machine.
+  // The shutdown took too long and was killed, so the record does not show how much longer it needed. It is excused if
+  // the process lost half of its time to a late machine.
   const { from, to } = shutdownOf(exit)
   // It may also have waited for a thread that Trellis held.
   const statement = { ...said, premises: ['threads'] as const, arose: { from, to } }

@@ -54,6 +54,7 @@ function fillingSlots(history: RunHistory, work: Work, empty: readonly EmptySlot
     const last = chain.find(({ maker }) => maker === name)
     const from = last?.madeAt ?? since
     const count = empty.filter(({ at, node }) => node === name && at > from).length
+    // One missed slot is ordinary for a validator that has had a block since the heal.
     if (count <= (last ? 1 : 0)) return []
     const text = `${name} missed its last ${plural(count, 'slot')}, since ${moment(history, from)}`
     return [missedCount(history, { from, node: name, count, limit: MISSED_TURNS }, text)]
@@ -71,6 +72,7 @@ function voting(history: RunHistory, { since, due }: Work, votes: readonly Parti
   // crossing late, so an epoch that began shortly before it counts as after it.
   const isOpen = last.beganAt < lastCrossedAt(history) - inFlightMs(history.record.testnet.blockIntervalMs)
   const silent = due.flatMap(({ name, validator = '' }): Answer[] => {
+    // This counts the epochs after the last one that has the validator's vote.
     const count =
       later.length -
       1 -

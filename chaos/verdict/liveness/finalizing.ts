@@ -46,20 +46,24 @@ export function checkFinalizing(history: RunHistory): CheckResult {
   const last = after.findLast(({ views }) => views.length > 0)
   if (!isOwed || !heal || !last || findLimit(experiment, 'finality', 'recovery')?.is === 'stalls')
     return { answers: [] }
+  // A healthy chain finalizes a block `usual` blocks later. A node fails once `limit` blocks wait for finality.
   const usual = blocksToFinalize(history.checkpointBlocks)
   const limit = 2 * usual + DEEP_BLOCKS
-  // Without a promise, only a step that was seen before the faults shows how far finality may fall behind.
+  // If the file does not say how far finality lags, `limit` is estimated from the samples. A run may fail by that
+  // estimate only if finality was seen to advance before the faults.
   const isKnown =
     testnet.finality !== 'reported' ||
     testnet.finalityDistance !== undefined ||
     highestFinalized(before) > highestFinalized(before.slice(0, 1))
   const running = new Set(history.expected)
-  // Validators without a node may be at work.
+  // Validators that have no node in the testnet may still vote, so they count towards the quorum.
   const voters = running.union(validatorsWithoutNode(history, validatorsAt(history)))
+  // Nodes that a fault keeps down have taken the quorum with them, so waiting longer cannot help.
   const isHopeless =
     testnet.finality !== 'reported' && history.stopped.size > 0 && !holdsQuorum(history, voters, Infinity)
   const lead = highestOf(last.views)
   const oldHeight = highestHead(after.find(({ views }) => views.length > 0))
+  // The final block must also be above the last boundary that the chain has crossed, such as a fork.
   const crossedHeight = heightAt(rounds, lastCrossedAt(history))
   const problems = last.views.flatMap(view => {
     const { answers } = timelineOf(history, view.name)
@@ -70,12 +74,14 @@ export function checkFinalizing(history: RunHistory): CheckResult {
     const isNew =
       finalized.height > oldHeight ||
       (blocks.known.get(finalized.hash)?.madeAt ?? 0) > faultSpanOf(history).to + CLOCK_MS
+    // A node that syncs may know a final block above its own head. That must not be far above the highest head.
     const isOnChain =
       finalized.height > view.height
         ? finalized.height <= lead.height + MAX_LAG_BLOCKS
         : chainContains(history, view, finalized) !== false
     if (isNew && finalized.height > crossedHeight && isOnChain && behind < usual + DEEP_BLOCKS) return []
     const from = Math.max(heal.first.at, required(answers[0], 'the first answer of node', view.name).at)
+    // Only the blocks since the heal count as waiting, because finality may have had to stall during the faults.
     const count = Math.min(behind, blocksBetween(heightAt(rounds, from), lead.height))
     const what = isOnChain
       ? `finality stalled at height ${finalized.height}`

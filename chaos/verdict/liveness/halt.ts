@@ -54,6 +54,7 @@ export function checkHalt(history: RunHistory): CheckResult {
   const all = pausesOf(history)
   const pauses = unionOf(cores).flatMap(owed => partsInside(all, owed))
   const longestMs = Math.round(pauses.reduce((most, { from, to }) => Math.max(most, to - from), 0))
+  // This is the longest pause that ended during the faults while no fault was lifted, so the chain ended it by itself.
   const overcomeMs = pauses
     .filter(
       ({ from, nextAt }) =>
@@ -71,8 +72,8 @@ export function checkHalt(history: RunHistory): CheckResult {
   ]
   const during = pauses.filter(({ nextAt }) => history.injecting < nextAt && nextAt < faults.to)
   const resumed = history.blocksBetween(heightAfterFaults(history, faults), heightAt(history.rounds, Infinity))
-  // The chain may just have stopped.
   const usualMs = inFlightMs(history.record.testnet.blockIntervalMs)
+  // If the run ends in an unusually long pause, a halt may just have begun, so the runner keeps observing.
   const isWaiting = pauses.some(({ from, to, nextAt }) => nextAt === Infinity && to - from > usualMs)
   return {
     answers:
@@ -86,8 +87,8 @@ export function checkHalt(history: RunHistory): CheckResult {
 }
 
 /**
- * Explains the long pauses that only the chain's own validator set excuses. By the weights in the file, the healthy
- * nodes would have had the quorum.
+ * Returns a remark for each long pause in which the healthy nodes lacked the quorum by the validator set that the chain
+ * reports. By the weights in the Testnet's file they would have had it, so the user may have expected blocks.
  */
 function waitsForQuorum(history: RunHistory, pauses: readonly Pause[]): string[] {
   const { testnet } = history.record
@@ -123,14 +124,15 @@ export function blockWithinMs(
     : Math.max(BLOCK_WITHIN_MS, BLOCK_WITHIN_INTERVALS * intervalMs)
   if (blocks === 'leader') return promisedMs
   const names = new Set(testnet.nodes.map(({ name }) => name))
-  // Validators without a node may be silent, unless the chain cannot work without them.
+  // A validator that has no node in the testnet counts as missing. But if all the testnet's nodes together lack the
+  // quorum, the chain can only run with such validators, so they count as working.
   const working = votingPower(names, testnet, weights).hasQuorum
     ? healthy
     : healthy.union(new Set(weights.keys()).difference(names))
   const missing = new Set(weights.keys()).difference(working)
   const timeoutsMs = promisedMs * (blocks === 'turns' || finality === 'instant' ? Math.max(1, missing.size) : 1)
   const total = weightIn(weights) + attackerWeight
-  // Attached nodes need not include a validator.
+  // The total is 0 if the nodes are attached, and none of them is a validator.
   const share = total > 0 ? weightIn(weights, working) / total : 1
   return blocks === 'turns' ? timeoutsMs : Math.max(timeoutsMs, (CHANCE_INTERVALS * intervalMs) / share)
 }
@@ -139,7 +141,8 @@ export function blockWithinMs(
 export const blockOwedWithinMs = (history: RunHistory, healthy: ReadonlySet<string>, time: TimeSpan | number): number =>
   Math.max(
     ...validatorSetsIn(history, time).map(weights => {
-      // A node that is not in the set may be a validator under a key that Trellis does not know.
+      // Validators without a node count as working if they have made blocks. But an unhealthy node that is not in the
+      // set may be one of them, under a key that Trellis does not know, and then none of them is relied on.
       const mayBeAway = history.names.some(name => !healthy.has(name) && !weights.has(name))
       const working = mayBeAway ? healthy : healthy.union(atWorkWithoutNode(history, weights, time))
       return blockWithinMs(history.record.testnet, weights, working)
@@ -175,6 +178,8 @@ export function coresOf(history: RunHistory, health = healthOf(history)): Core[]
   return edges.slice(1).flatMap((to, before) => {
     const from = required(edges[before], 'edge', before)
     const healthy = healthyAt(health, from)
+    // Once the faults are over and all nodes are healthy, every chain owes blocks, even one that `owesBlocks` exempts.
+    // That ends only if its validator set loses the quorum.
     const isHealed = from >= fedFrom && expected.every(name => healthy.has(name))
     const owed = partsInside(terms, { from, to }).filter(
       part => (isHealed && part.from < lostAt) || owesBlocks(history, healthy, part),
@@ -184,8 +189,9 @@ export function coresOf(history: RunHistory, health = healthOf(history)): Core[]
 }
 
 /**
- * Returns the time from which the chain gets transactions without long pauses. The pause between two bursts may exceed
- * `blockWithin`.
+ * Returns the time from which the faults are over, and the chain gets transactions without long pauses. A chain without
+ * empty blocks may stand still between two bursts of transactions. If that can take as long as `blockWithin`, the
+ * bursts must be over too.
  */
 function steadyLoadFrom({ calm, windows, record: { testnet } }: RunHistory): number {
   if (burstPeriodMs(testnet.blockIntervalMs) < blockWithinMs(testnet)) return calm.from
@@ -195,10 +201,10 @@ function steadyLoadFrom({ calm, windows, record: { testnet } }: RunHistory): num
 /** Returns whether these nodes must make blocks without the others in that time. */
 export function owesBlocks(history: RunHistory, present: ReadonlySet<string>, time: TimeSpan | number): boolean {
   const { blocks, finality, emptyBlocks } = history.record.testnet
-  // A chain that waits for transactions may get none on this side. Where nothing is promised, one node may make
-  // all blocks.
+  // A chain without empty blocks waits for transactions, and these nodes may get none.
   if (!emptyBlocks) return false
   if (blocks !== 'unknown' || finality === 'instant') return holdsQuorum(history, present, time)
+  // If it is unknown how blocks are made, any one validator may be making all of them, so all must be present.
   return validatorSetsIn(history, time).every(weights =>
     history.names.every(name => !weights.has(name) || present.has(name)),
   )
@@ -206,7 +212,7 @@ export function owesBlocks(history: RunHistory, present: ReadonlySet<string>, ti
 
 /**
  * Returns a test of whether the `present` nodes still owe blocks if the nodes `taken` are away, as in an interruption.
- * They may need a bootstrap node to find each other.
+ * They owe none if a bootstrap node is taken, because they may need it to find each other.
  */
 const goesOnWithout =
   (history: RunHistory, present: ReadonlySet<string>) =>
@@ -220,7 +226,8 @@ const goesOnWithout =
  * Returns the waits from each new head of a healthy node to the next one, from the end of the testnet's start-up on.
  */
 function pausesOf(history: RunHistory): Pause[] {
-  // Where the undisturbed nodes owe blocks by themselves, a head that only a delayed node has does not end their wait.
+  // Nodes under an ordinary delay owe blocks too (`blocksOwed`), but are not healthy (`healthOf`). While the healthy
+  // nodes owe blocks by themselves, only their heads count, so that a delayed node cannot hide their halt.
   const undisturbed = unionOf(coresOf(history))
   const since = startedUpAt(history)
   const first = history.before.findLast(({ at }) => at <= since)
@@ -235,7 +242,8 @@ function pausesOf(history: RunHistory): Pause[] {
     else {
       seen.add(recent[0])
       last.nextAt = seenAt
-      // A node that is a block behind may show a head that no sample had, although the chain is beyond it.
+      // A node that lags may show a head that no sample had, but that is an ancestor of the newest one. The pause that
+      // begins then keeps the height of the newest head.
       const isOlder = newest.includes(recent[0] ?? '')
       if (!isOlder) newest = recent
       pauses.push({ from: seenAt, to: seenAt, nextAt: Infinity, height: isOlder ? last.height : height })
@@ -261,15 +269,19 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
   const middle = (from + to) / 2
   const healthy = cores.map(core => core.healthy).reduce((a, b) => (b.size < a.size ? b : a))
   const limitMs = blockOwedWithinMs(history, healthy, middle)
-  // The end of a fault may have been what ended the pause. Many missing validators allow more time than a short
-  // fault has.
+  // A pause within the limit still leaves a doubt if it ended only after a fault was lifted, because the chain might
+  // have stood still for as long as that fault lasted. `lifted` is such a fault. The pause and the fault must both be
+  // longer than `suspectMs`, and the fault must be longer than any pause that the chain has ended by itself.
   const leastMs = blockWithinMs(history.record.testnet) / 2
   const lifted = disturbancesOf(history).find(window => {
+    // This is at most half of the limit. Many missing validators can raise the limit beyond the length of the fault, so
+    // half of the fault is enough too, but no less than `leastMs`.
     const suspectMs = Math.min(limitMs / 2, Math.max(leastMs, (window.to - window.from) / 2))
     return to - from > suspectMs && window.to - from > Math.max(suspectMs, overcomeMs) && window.to < nextAt
   })
   if (to - from <= limitMs / 2 && !lifted) return []
-  // The last rounds of a pause that ended show the recovery, and not the cause.
+  // The evidence quotes the consensus rounds from the middle of a pause that ended. Its last rounds show the recovery,
+  // and not the cause.
   const waits = recordedRoundLines(history.record, nextAt === Infinity ? to : middle)
   const isCut = !history.connectivity
     .at(middle)
@@ -284,7 +296,7 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
     limit: `\`promises.blockWithin\` allows ${span(limitMs)}`,
   }
   const miss = { from, to: nextAt === Infinity ? history.lastRoundAt : to, missedMs: to - from - limitMs }
-  // The limit allows for the nodes that were not healthy.
+  // The limit already allows for the unhealthy nodes, so their interruption is no further excuse.
   const canSpare = goesOnWithout(history, healthy)
   if (miss.missedMs > 0)
     return miss.missedMs > forgivenMs(history, { from, to: nextAt })
@@ -297,11 +309,11 @@ function judgePause(history: RunHistory, pause: Pause, cores: readonly Core[], o
 }
 
 /**
- * Returns a missed time limit if the chain crawled during the faults: no single pause was too long, but several
- * together were. Where validators take turns, only a missing validator costs a timeout, so the waits between two of its
- * turns add up. Its absence may also cost the block before its own, as in HotStuff. The rule applies to at most one
- * missing validator, because several can cost timeouts in consecutive blocks. After the faults, the check `pace` takes
- * over.
+ * Returns a missed time limit if the chain *crawled* during the faults: no single pause was too long, but several
+ * together were. Where validators take turns, only the turn of a missing validator costs a timeout. So the blocks
+ * between two of its turns may together take only one `blockWithin` longer than usual.
+ * The rule applies to at most one missing validator, because several can cost timeouts in consecutive blocks. After the
+ * faults, the finding `pace` takes over.
  */
 function judgeCrawl(history: RunHistory, { from, to, healthy }: Core, pauses: readonly Pause[]): Answer[] {
   const { testnet } = history.record
@@ -312,6 +324,9 @@ function judgeCrawl(history: RunHistory, { from, to, healthy }: Core, pauses: re
   const isKnown = hasRotation(testnet) && weights.size - present.size <= 1 && isUnchanged && !testnet.attackerWeight
   if (!isKnown || to > faultSpanOf(history).to) return []
   const presentWeight = weightIn(weights, present)
+  // This many blocks in a row include at most one timeout. With four equal validators, the three present ones have a
+  // turn each between two turns of the missing one. One is subtracted, because its absence may also cost the block
+  // before its own, as in HotStuff.
   const blocks = Math.min(present.size, Math.floor(presentWeight / (weightIn(weights) - presentWeight))) - 1
   const limitMs = blockWithinMs(testnet, weights, healthy)
   const overMs = (waits: readonly Pause[]) => totalMs(waits) - waits.length * longestMeasuredMs(testnet) - limitMs
@@ -350,9 +365,8 @@ function haltText(
 }
 
 /**
- * Returns the answer on a chain that made no more blocks after the faults. Nodes that were away do not count as healthy
- * before their next block, so the pauses do not cover this. A chain that has not healed must make that block within
- * `heal.within`.
+ * Returns the answer on a chain that has not healed, and has stopped making blocks after the faults. Nodes that were
+ * away do not count as healthy before their next block, so the pauses do not cover this case.
  */
 function neverResumed(history: RunHistory): Answer[] {
   const { after, deadline, lastRoundAt: to, record, expected, rounds } = history
@@ -367,6 +381,8 @@ function neverResumed(history: RunHistory): Answer[] {
       from = round.at
     }
   const hasGrown = from > faultsEnd
+  // With instant finality, the first block after the faults is part of the heal, and is due within `heal.within`. Any
+  // other block also gets the usual time for a block, if that ends later.
   const waitMs =
     hasGrown || record.testnet.finality !== 'instant' ? blockOwedWithinMs(history, new Set(expected), to) : 0
   const dueAt = Math.max(deadline, from + waitMs)
@@ -378,7 +394,8 @@ function neverResumed(history: RunHistory): Answer[] {
     limit,
   }
   if (to <= dueAt) return hasGrown ? [] : [doubts('too-short', said)]
-  // The others may first have to wait for the turns of the taken nodes.
+  // An interruption is no excuse if the remaining nodes still owed a block, and the delay is longer than the timeouts
+  // that the turns of the interrupted nodes may have cost them.
   const canSpare: Miss['canSpare'] = (taken, part) =>
     goesOnWithout(history, new Set(expected))(taken, part) &&
     to - dueAt > blockOwedWithinMs(history, new Set(expected).difference(taken), part)

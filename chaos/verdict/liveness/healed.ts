@@ -87,6 +87,8 @@ function judgeHealTime(history: RunHistory, { first, last, at, splits }: Heal): 
       `${text}, but the runner stood still for ${span(stalledMs)} when that fault was to end`,
     )
   if (at <= deadline) return passes(text + withoutUpgradeText(history))
+  // The heal was seen too late. That proves a miss only if a sample from around the deadline or later shows that it had
+  // not happened yet.
   const before = after.findLast(round => round.at < last.at)
   if (!before || before.at + POLL_MS <= deadline)
     return doubts('missing-data', `${text} at the latest: there are no samples from the end of \`heal.within\``)
@@ -95,6 +97,7 @@ function judgeHealTime(history: RunHistory, { first, last, at, splits }: Heal): 
   const state = stateOf(history, apart ?? before)
   const late = `the network healed only ${moment(history, at)}: until then ${state.text}`
   if (last === first) return missedHeal(history, miss, { ...state, text: late })
+  // The nodes had one head once, but then split again for too long, which is a *relapse*.
   const [firstRelapse] = overruns(splits, followsWithinMs(record.testnet), 'ms')
   const { from } = required(firstRelapse?.[0], 'the first split after the heal')
   const relapse = {
@@ -130,19 +133,22 @@ function stalledWhileLiftingMs({ record, windows, faults }: RunHistory): number 
  */
 function stayed(history: RunHistory, timing: Answer, last: RunRound): Answer[] {
   const { record, lastRoundAt, deadline } = history
-  // The observation begins only after transactions that have outlasted the heal.
+  // Unlike `timing`, this counts from the end of all faults. If a load of transactions has outlasted the other faults,
+  // the observation begins only after it.
   const heal = healOf(history)
   if (!heal) return [notHealed(history, last)]
   const problems = problemTexts(last)
   if (!isOneHead(last) || problems.length > 0) return [doubts('too-short', `at the end ${stateOf(history, last).text}`)]
   const watchedMs = lastRoundAt - Math.min(deadline, heal.last.at)
   const owedMs = observeMs(record.experiment, record.testnet)
-  // The runner counts in its own time, and the last answers may be older than that.
+  // The runner ends the observation by its own clock, and the last samples may be a little older, hence the margin.
   if (watchedMs < owedMs - SPELL_MS)
     return [
       { ...doubts('too-short', `the healed network was observed for only ${span(watchedMs)}`), delaysStage: false },
     ]
   const lostMs = lateTimersMs(history, { from: lastRoundAt - watchedMs, to: lastRoundAt })
+  // The run goes on to make up for the time that a late machine has lost, and while a recent split could still add up
+  // with a new one to a relapse.
   const isOpen = watchedMs - lostMs < owedMs || mayAddUp(heal.splits, followsWithinMs(record.testnet), lastRoundAt)
   return isOpen ? [{ ...timing, isOpen }] : []
 }
@@ -155,10 +161,13 @@ function notHealed(history: RunHistory, last: RunRound): Answer {
   const said = { ...state, text: `the network had not healed ${moment(history, last.at)}: ${state.text}` }
   const lost = lostQuorumOf(history)
   const { testnet } = history.record
-  // One answer may be missing by chance. Without a quorum there is no leader either, who may be needed for any answer.
+  // If the chain has lost its quorum, that explains the missing heal, provided that the nodes agree. Any recent round
+  // may show that, because one answer can be missing by chance. A chain with a leader need not show it, because its
+  // nodes may be unable to answer without one.
   const agree = (round: RunRound): boolean => round.at >= last.at - followsWithinMs(testnet) && isOneHead(round)
   if (lost && (testnet.blocks === 'leader' || after.some(agree))) return lost.answer
-  // Nodes that agree wait for the block that shows that their chain grows. If none comes, that is a halt.
+  // Nodes with one head have healed only once their chain grows. If they agreed in time, or no block has come since the
+  // faults, this stays a doubt, and the finding `halt` judges the missing block.
   if (isOneHead(last)) {
     const candidates = roundsOfHeal(history)
     const since = candidates[candidates.findLastIndex(round => !isOneHead(round)) + 1]?.at
@@ -173,13 +182,14 @@ function notHealed(history: RunHistory, last: RunRound): Answer {
 }
 
 /**
- * Returns the answer on a late heal. The interruption of one node does not excuse another that stays away from a
- * working chain.
+ * Returns the answer on a late heal. An interruption, such as an eviction, usually excuses it. It does not if another
+ * node stayed away for long from a chain that the remaining nodes kept working.
  */
 function missedHeal(history: RunHistory, miss: Miss, said: Statement & { readonly nodes: readonly string[] }): Answer {
   const { nodes, expected, record } = history
   const canSpare: Miss['canSpare'] = (taken, part) =>
-    // It may first have to give up a request to the interrupted node, and may need a bootstrap node to find the others.
+    // `taken` are the interrupted nodes, and `said.nodes` those that had not healed. A node may first have to wait
+    // until its request to a taken node times out, and may need a bootstrap node to find the others.
     miss.missedMs > followsWithinMs(record.testnet) &&
     nodes.every(({ name, role }) => role !== 'bootstrap' || !taken.has(name)) &&
     said.nodes.some(node => !taken.has(node)) &&
@@ -198,6 +208,7 @@ function joined(history: RunHistory): Answer[] {
       return answeredAt !== undefined && answeredAt > required(rounds[0], 'the first round').at
         ? [passes(`${node} joined, and had caught up after ${span(followsAt - answeredAt)}`)]
         : []
+    // The node's time counts from its last progress, or from when it was due to start.
     const from = grewAt ?? dueAt
     if (stopped.has(node)) return []
     if (from === undefined) {
@@ -214,7 +225,7 @@ function joined(history: RunHistory): Answer[] {
           ]
     const missedMs = to - Math.max(from + limitMs, deadline)
     if (missedMs > 0) return [missedLimit(history, { from, to, node, missedMs }, text)]
-    // The next stage may be meant to hit it while it syncs.
+    // The next stage of faults may be meant to hit the node while it syncs, so it waits only if the node is stuck.
     return [{ ...doubts('too-short', text), delaysStage: to - from > followsWithinMs(record.testnet) }]
   })
 }

@@ -68,8 +68,8 @@ export function honestDelivery(history: RunHistory, attack: AttackWindow): Check
 }
 
 /**
- * Returns the nodes that have no other reason to be late. Victims of an eclipse have time to recover, unless all nodes
- * are victims.
+ * Returns the nodes that have no other reason to be late, such as another fault or a late join. An eclipse is meant to
+ * cut its victims off for a while, so they are left out, unless all nodes are victims.
  */
 function judgedNodes(history: RunHistory, { action, compiled, from }: AttackWindow): string[] {
   const disturbed = history.windows
@@ -87,8 +87,9 @@ function followsFrom({ newcomers }: RunHistory, node: string): number {
 }
 
 /**
- * Returns the usual delay of a delivery, without stalls. Each node has its own median, so that the delays to and from a
- * distant region do not count as stalls.
+ * Returns the time within which this share of the deliveries arrived. *Stalls* are left out, which are deliveries that
+ * took many times the median. Each node has its own median, so that the delays to and from a distant region do not
+ * count as stalls.
  */
 function usualDelay(deliveries: readonly Delivery[], share: number): number | undefined {
   const arrived = deliveries.filter(({ ms }) => Number.isFinite(ms))

@@ -45,6 +45,7 @@ export function findHungRequests(history: RunHistory, node: string): Map<string,
     if (!atNode.some(hasHung)) continue
     const times = servingTimes(history, node, alike.filter(isAnswered))
       .flatMap(time => unansweredTimes(atNode, time))
+      // Where such requests are usually slow, a timeout counts only if this node was alone with it.
       .filter(time => isPrompt || isAloneIn(node, alike, time))
     if (times.length > 0) spells.set(name, times.map(toSpell))
   }
@@ -53,7 +54,7 @@ export function findHungRequests(history: RunHistory, node: string): Map<string,
 
 /**
  * Tells whether the node had answered such requests before this time, and some other nodes answered all of theirs in
- * it. A request that waits for a block takes as long as the backlog needs, but then it does so everywhere.
+ * it. A request that waits for a block may time out under a backlog, but it would then do so at every node.
  */
 function isAloneIn(node: string, operations: readonly Operation[], { from, to }: TimeSpan): boolean {
   const others = operations.filter(it => it.node !== node && from <= it.start && it.start < to)

@@ -56,7 +56,7 @@ export function judgePunishment(history: RunHistory, punishment: Punishment): An
       ? { ...passes(`${text}, after a fault had disturbed it`), nodes: [name] }
       : fails('promise', failure)
   }
-  // The check of double signing decides whether that was the validator's fault.
+  // A chain may punish double signing. The finding `signing` decides whether that was the validator's fault.
   const key = history.nodeOf(name)?.validator
   if (history.events('equivocation').some(({ event }) => event.producer === key && event.height < punishment.height))
     return passes(`${text}, after it had signed twice`)
@@ -64,7 +64,9 @@ export function judgePunishment(history: RunHistory, punishment: Punishment): An
   const all = missesBefore(history, punishment, rule)
   const mostAway = Math.max(0, ...all.map(({ away }) => away))
   const missed = `faults made it miss ${mostAway} of ${plural(window, 'block')}, and the chain tolerates ${tolerated}`
-  // A node that follows the chain again may need a few more blocks until it signs.
+  // This counts the misses of a window that are not the validator's fault. `unseen` heights are assumed to be such
+  // misses too. After an absence, up to `REPEATS` misses while healthy are added, because a node that follows the chain
+  // again may need a few more blocks until it signs.
   const excused = ({ away, earlier, healthy }: Misses, unseen = 0): number =>
     away + earlier + unseen > 0 ? away + earlier + unseen + Math.min(healthy.length, REPEATS) : 0
   const underFaults = all.filter(({ away }) => away > 0)
@@ -73,10 +75,12 @@ export function judgePunishment(history: RunHistory, punishment: Punishment): An
   const said = { ...failure, text: `${failure.text}; ${missed}` }
   if (underFaults.some(misses => excused(misses, misses.unwatched + misses.unknown) > tolerated))
     return doubts('missing-data', { ...said, text: `${said.text}, but the record lacks a part of that window` })
+  // In a `slow` window, the misses exceed the tolerated number only together with those of the healthy validator.
   const slow = all.find(it => excused(it) <= tolerated && it.away + it.earlier + it.healthy.length > tolerated)
   const first = slow?.healthy[0]
   const last = slow?.healthy.at(-1)
   if (!slow || !first || !last) {
+    // No fault of this run explains the punishment, so only misses from before the run can.
     if (all.some(misses => excused(misses) > tolerated) && hasSignedInRun(history, name))
       return { ...passes(`${text}, after it had missed too much of the signing window before this run`), nodes: [name] }
     return all.some(misses => excused(misses, misses.unwatched) > tolerated)
@@ -95,24 +99,26 @@ export function judgePunishment(history: RunHistory, punishment: Punishment): An
 
 /**
  * Returns the misses in each window that can have caused the punishment. A chain may apply it up to a window later, as
- * at the end of an epoch, and it takes some blocks to change the set. Blocks from before the validator's last return do
- * not count.
+ * at the end of an epoch, and it takes some blocks to change the set. Blocks from before the validator last joined the
+ * set do not count.
  */
 function missesBefore(history: RunHistory, { name, height }: Punishment, { window }: DowntimeRule): Misses[] {
   const earlier = history.eras.filter(({ fromHeight }) => fromHeight < height)
   const lowest = (earlier.findLast(({ weights }) => !weights.has(name))?.toHeight ?? 0) + 1
-  // Nodes may have passed some heights between two reports.
+  // This is the last height of the earliest such window. The set may have changed at any height after the last one at
+  // which a node reported the old set, so the search goes back from there.
   const firstEnd = Math.max(lowest, Math.min(height, earlier.at(-1)?.toHeight ?? height) - window - REPEATS)
   const from = Math.max(lowest, firstEnd - window + 1)
   const oldHeight = heightBeforeRun(history)
   const kept = keptBlocks(history).filter(block => block.height >= from && block.height < height)
   const blocks = kept.filter(block => block.height > oldHeight)
   const missed = missedAmong(history, name, blocks)
-  // A soak test knows that nothing kept these validators away in its earlier rounds.
+  // Up to this height, an earlier run may have kept the validator away. A soak test lists the validators that its
+  // faults spare, and for them there is no such height.
   const lastUnwatched = history.record.previous?.validators?.includes(name) ? 0 : oldHeight
   const old = kept.filter(block => block.height <= lastUnwatched && signaturesOf(history, name, block).length > 0)
   const missedOld = old.filter(block => signaturesOf(history, name, block).includes(false))
-  // A window has the most misses when it ends with one.
+  // Apart from the earliest window, only those that end with a miss are tried, because no other has more misses.
   const ends = [...missedOld, ...missed.away, ...missed.healthy].map(block => Math.max(block.height, firstEnd))
   return [...new Set([firstEnd, ...ends])].map(end => {
     const start = Math.max(lowest, end - window + 1)
@@ -146,7 +152,7 @@ function signaturesOf(history: RunHistory, name: string, { hash }: BlockFacts): 
  */
 function hasSignedInRun(history: RunHistory, name: string): boolean {
   const oldHeight = heightBeforeRun(history)
-  // A block that comes after it has left the set does not list it as missing either.
+  // Only blocks from its time in the set count. Later ones do not list it as missing, and so would look signed.
   const isOwed = ({ height }: BlockFacts) => height > oldHeight && validatorsOfHeight(history, height)?.has(name)
   return keptBlocks(history).some(block => isOwed(block) && signaturesOf(history, name, block).includes(true))
 }
@@ -165,7 +171,8 @@ function missedAmong(history: RunHistory, name: string, blocks: readonly BlockFa
     block => !isHealthy(block) && (signed(block).includes(false) || !signed(block).includes(true)),
   )
   return {
-    // Misses in the start of the testnet only add to those of a fault.
+    // A validator is not healthy while the testnet starts either. Those misses count only if there are also some since
+    // the first fault.
     away: away.some(({ madeAt }) => madeAt >= history.injecting) ? away : [],
     healthy: blocks.filter(block => isHealthy(block) && signed(block).length > 0 && !signed(block).includes(true)),
   }

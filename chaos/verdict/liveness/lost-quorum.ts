@@ -37,9 +37,9 @@ export function lackOfQuorumText(history: RunHistory, names: ReadonlySet<string>
 }
 
 /**
- * Returns since when the nodes that run to the end lack the quorum, with the answer that says so. It is undefined if
- * the chain went on without them, and if the weights of the file give them no quorum either, because `plan` warns
- * of that.
+ * Returns since when the nodes that run to the end lack the quorum, with the answer that says so. Returns undefined if
+ * they have the quorum, or if the chain went on anyway. It also does if they lack it even by the weights in the
+ * Testnet's file, because the experiment itself is then the cause, and `plan` warns of that.
  */
 export const lostQuorumOf = oncePerHistory((history): { at: number; answer: Answer } | undefined => {
   const { record, terms, rounds, faults, lastRoundAt, deadline } = history
@@ -48,7 +48,8 @@ export const lostQuorumOf = oncePerHistory((history): { at: number; answer: Answ
   if (!faults || holdsQuorum(history, running, Infinity) || !votingPower(running, testnet).hasQuorum) return undefined
   const suffices = (weights: Weights): boolean => votingPower(running, testnet, weights).hasQuorum
   const changedAt = terms.findLast(term => validatorSetsIn(history, term).some(suffices))?.to ?? -Infinity
-  // Nodes that a fault keeps down may have voted until then.
+  // If all nodes together would still have the quorum, it is lost only because a fault keeps some of them down. Those
+  // may have voted until the end of the faults.
   const at = holdsQuorum(history, new Set(history.names), Infinity) ? Math.max(changedAt, history.calm.from) : changedAt
   const progressAt = (time: number): number =>
     isFinalByVotes(testnet.finality) ? highestFinalized(rounds.filter(it => it.at <= time)) : heightAt(rounds, time)
@@ -71,7 +72,7 @@ export const whileQuorumLasts =
     const lost = lostQuorumOf(history)
     if (!lost) return result
     const needsProgress = ({ holds, cause }: Answer) => cause === 'too-short' || (holds === false && cause !== 'proof')
-    // A longer observation cannot change the other answers either.
+    // Without a quorum nothing more will happen, so no other answer keeps the run going.
     const answers = result.answers.map(answer => (needsProgress(answer) ? lost.answer : { ...answer, isOpen: false }))
     return { ...result, answers }
   }

@@ -86,8 +86,11 @@ export function haltedHeight({ record, rounds, faults, windows }: RunHistory): n
 function chainGroups(history: RunHistory, { views }: RunRound): HeadGroup[] {
   const lowest = Math.min(...views.map(({ height }) => height)) - 1
   const deepened = new Map<string, NodeChain>()
-  // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
+  // A node at height 0 may show a placeholder instead of the hash of the genesis, which would look like another branch.
+  // So it is added to the first group without a comparison.
   const empty = views.some(({ height }) => height > 0) ? views.filter(({ height }) => height === 0) : []
+  // A sample has only a node's newest blocks. They are extended with the known ancestors, down to the lowest head, so
+  // that the chains of all nodes overlap and can be compared.
   const deepen = (view: NodeChain): NodeChain => {
     const head = headOfChain(view)
     const chain = deepened.getOrInsertComputed(head.hash, () => chainOf('', ancestry(history, head, lowest)))

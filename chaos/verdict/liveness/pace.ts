@@ -80,38 +80,47 @@ function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
   const usableShareOf = (time: TimeSpan, lostMs = lateMs): number =>
     1 - lostMs(history, time) / Math.max(1, time.to - time.from)
   const steady = { from: began, to: injecting }
-  // A baseline may look slow because the machine was late, and says nothing if that alone halved the rate.
+  // The *baseline* is the mean time between blocks before the faults. If the machine was later then than after the
+  // heal, the baseline is too long, and `speedUp` shortens it accordingly. If late timers cost over half of that time,
+  // the factor is 0, and only `chain.blockInterval` counts.
   const speedUp =
     usableShareOf(steady, lateTimersMs) < RULED_OUT_PACE
       ? 0
       : Math.min(1, usableShareOf(steady) / usableShareOf(time) || 0)
-  // It may also look slow because of a few uneven times. In a lottery all times are uneven.
+  // A few long waits may also have lengthened the baseline, so its standard error is taken off. That is not done for a
+  // lottery, in which waits always scatter widely.
   const scale = speedUp * (record.testnet.blocks === 'lottery' ? 1 : 1 - relativeError(before))
   const usualMs = usualIntervalMs(history, pace, longestMeasuredMs(record.testnet), scale)
   const hasPace = (gaps: readonly number[]): boolean => meanOf(gaps) * USUAL_PACE <= usualMs
   const isDoubted = (tests: readonly { readonly p: number }[]): boolean => tests.some(({ p }) => p < DOUBTED_BELOW)
   const slower = `the chain is slower since the heal: ${text}`
-  // Lateness that was there before the faults explains no difference. One late timer can inflate it, so only the margin
-  // of the test counts.
+  // `part` is the allowance for a late machine: the share of the time after the heal that the nodes could use, relative
+  // to that before the faults. Lateness that was there before explains no difference. But one late timer can inflate
+  // it, so at most 20% of the earlier time count as lost.
   const part = Math.min(1, usableShareOf(time) / Math.max(usableShareOf(steady), USUAL_PACE))
-  // The next stage waits only for a rate that would fail if it stayed. A search keeps its machine late for minutes.
+  // The next stage of faults waits only for a rate that would fail if it stayed, even with that allowance. Otherwise a
+  // search, which keeps its machine late for minutes, would wait at every stage.
   const gapMs = Math.max(meanOf(after) || 0, (time.to - time.from) / (pace.made + 1))
   const delaysStage = gapMs * part * USUAL_PACE > usualIntervalMs(history, pace, record.testnet.blockIntervalMs, 1)
   const mayBeChance = { ...doubts('too-short', `${slower}, which may be chance`), delaysStage }
-  // A chain that was slow at first and has its pace again has recovered.
+  // The chain is fast enough if no test doubts that, or if the later half of its blocks has the usual pace again.
   const recent = after.slice(Math.floor(after.length / 2))
   if (!isDoubted(testsOf(history, pace, 1, scale)) || (recent.length >= REPEATS && hasPace(recent))) {
-    // A few fast blocks between two slow ones are no recovery, so the runner waits for the later half of the time.
+    // The run goes on until the blocks rule out that the chain has only half of its pace. They must show that for all
+    // the time since the heal or for its later half, because a few fast blocks between slow ones are no recovery.
     const good = [after, blockGaps(history, { from: (time.from + time.to) / 2, to: Infinity })].filter(hasPace)
     if (good.length === 0 && after.length >= SETTLED_BLOCKS) return mayBeChance
     return passes(text, !good.some(gaps => ratioTest(usualMs / RULED_OUT_PACE / meanOf(gaps), gaps) < DOUBTED_BELOW))
   }
+  // To fail, the chain must be too slow even with the allowance, and compared with the baseline as it was measured.
   const tests = testsOf(history, pace, part, 1)
   const failed = tests.find(({ p }) => p < FAILS_BELOW)
   const evidence = [`that is no chance (${failed?.name}, p < ${FAILS_BELOW})`]
-  // A few blocks in a row may all be slow, as when a proposer still catches up, and their scatter is then too small.
+  // A few blocks in a row may all be equally slow, as when a proposer still catches up. That looks significant to a
+  // test, so a failure stays open until there are enough blocks.
   const isOpen = lastRoundAt < deadline || after.length < SETTLED_BLOCKS
   const excused = excusedTime(history, time, [])
+  // `left` is the usable share without the time that interruptions have taken.
   const left = part - (excused?.ms ?? 0) / Math.max(1, time.to - time.from)
   if (failed && excused && (left <= 0 || testsOf(history, pace, left, 1).every(({ p }) => p >= FAILS_BELOW)))
     return excusedBy(excused.by, { text: slower }, true)
@@ -127,7 +136,8 @@ function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
 function usualIntervalMs(history: RunHistory, { time, before }: Pace, intervalMs: number, scale: number): number {
   const { record } = history
   const share = workingShare(history, time)
-  // Each turn of another validator may cost `blockWithin`. A chain that waits for transactions also gets fewer.
+  // Each turn of a missing validator may cost `blockWithin`, and `1 / share - 1` such turns come for each block. A
+  // chain without empty blocks gets the same time, because fewer nodes also receive fewer transactions.
   const hasTimeouts = ['turns', 'unknown'].includes(record.testnet.blocks) || !record.testnet.emptyBlocks
   const timeoutsMs = hasTimeouts ? (1 / share - 1) * blockWithinMs(record.testnet) : 0
   return Math.max(timeoutsMs, intervalWith(share, Math.max(intervalMs, scale * meanOf(before) || 0), record.testnet))
@@ -140,8 +150,8 @@ function workingShare(history: RunHistory, time: TimeSpan): number {
   const working = new Set(expected.filter(name => (newcomers.get(name)?.followsAt ?? 0) <= time.from))
   const shareWithoutNode = (weights: Weights): number =>
     weightIn(validatorsWithoutNode(history, weights)) / weightIn(weights) || 0
-  // Validators without a node make none either. If some of them may, they count with the share that they had before the
-  // faults.
+  // Validators without a node count as idle too, unless the chain has blocks of unknown makers. They then count with at
+  // most the share that they had before the faults.
   const earlier = validatorSetsIn(history, { from: began, to: injecting }).map(shareWithoutNode)
   const asBefore = keptBlocks(history).some(({ maker }) => !maker) ? Math.min(...earlier) : 0
   const shareIn = (weights: Weights): number =>
@@ -160,10 +170,12 @@ function testsOf(history: RunHistory, pace: Pace, part: number, scale: number) {
   const owedMs = usualIntervalMs(history, pace, longestMeasuredMs(testnet), scale)
   const afterMs = meanOf(after) * part * USUAL_PACE
   const watchedMs = (time.to - time.from) * part * USUAL_PACE
-  // A short baseline may be too uncertain for the first test, and the second assumes the scatter of a lottery.
+  // The first test compares with the blocks before the faults, which may be too few. The second counts blocks, and
+  // allows for the wide scatter of a lottery. So a chain with regular blocks gets a third, sharper test, which compares
+  // its times with `chain.blockInterval`.
   const isRegular = hasRotation(testnet) || testnet.blocks === 'leader'
-  // One slow proposer makes the blocks uneven, but not the rounds of turns. The baseline must have seen a whole
-  // round too.
+  // One slow proposer makes single times scatter, which would hide a slower chain. So the times are averaged over whole
+  // rotations, provided that a whole rotation was seen before the faults too.
   const turns = hasRotation(testnet) ? Math.max(1, validatorsAt(history).size) : 1
   const regular = isRegular ? ratioTest(afterMs / owedMs, before.length < turns ? after : batchMeans(after, turns)) : 1
   return [

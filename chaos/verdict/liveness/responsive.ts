@@ -65,7 +65,7 @@ export function checkResponsive(history: RunHistory): CheckResult {
       'no node hung',
     ),
     checked: { count: [...answersOwed(history).values()].filter(times => times.length > 0).length, unit: 'node' },
-    // A node is only known to be stuck if its peers are known.
+    // A node without known peers is never judged as stuck behind, so the title then claims only that none was silent.
     passTitle:
       history.after
         .at(-1)
@@ -146,7 +146,8 @@ const timesOfNode = (table: ReadonlyMap<string, readonly TimeSpan[]>, node: stri
 function hangsOf(history: RunHistory, { name, silences }: NodeTimeline): Hang[] {
   if (silences.length === 0) return []
   const usualMs = Math.max(POLL_MS, 2 * usualRoundMs(history.rounds))
-  // The runner may miss some answers of a node that works: its events show that.
+  // The runner may miss some answers of a node that works. A new head in the node's events shows that it did work, and
+  // so splits the silence in two, unless the silence lasts until the end of the run.
   const signs = (headsByNode(history).get(name) ?? []).map(({ event }) => event.at)
   const parts = silences.flatMap(({ from, to, isOpen }) => {
     const times = [from, ...signs.filter(at => !isOpen && at > from && at < to), to]
@@ -159,7 +160,8 @@ function hangsOf(history: RunHistory, { name, silences }: NodeTimeline): Hang[] 
     .map(({ isSingle, ...time }) => {
       const ms = time.to - time.from - usualMs
       const lostMs = lateMs(history, time, name)
-      // A busy machine also delays the queries of all nodes alike, but only by the share of the CPU that it withholds.
+      // A busy machine also slows the queries themselves. That excuses as much as the other nodes' answers were delayed
+      // at that time, but no more than the measured wait for a CPU can explain.
       const slowestMs = usualMs * slowdownOf(history, time, name)
       const queryMs = lostMs > 0 ? Math.min(slowestMs, othersGapMs(history, name, time)) - usualMs : 0
       const certainMs = isReliablyObserved(history, time) ? Math.max(0, ms - Math.max(lostMs, queryMs)) : 0
@@ -221,8 +223,9 @@ function othersGapMs(history: RunHistory, node: string, { from, to }: TimeSpan):
 }
 
 /**
- * Returns whether the runner can have observed a silence reliably. A runner that has lost its network hears from no
- * node and no sidecar, but it does not stay that way for all of `heal.within`.
+ * Returns whether a silence cannot be due to a runner that has lost its own network. Such a runner hears from no node
+ * and no sidecar. So it is ruled out if at least as many nodes answered as healthy ones were silent, if a sidecar
+ * reported an error, or if the silence lasted longer than `heal.within`.
  */
 function isReliablyObserved(history: RunHistory, time: TimeSpan): boolean {
   const { rounds, record } = history
@@ -270,6 +273,8 @@ function stallsOf(history: RunHistory, { name, answers }: NodeTimeline): Spell[]
   const { peers: neighbors, role } = required(history.nodeOf(name), 'node', name)
   // Where validators or a leader send each block to their peers, healthy nodes owe that during the faults too.
   const isSent = role !== 'light' && (hasRotation(record.testnet) || kind === 'leader' || finality === 'instant')
+  // Until all nodes are back (`wholeAt`), the node must have all its usual peers except the unhealthy ones. It must
+  // also be behind a healthy node, which has to be one of its neighbors if the Testnet lists those.
   const isLeftBehind = (now: RunRound, peers: number): boolean => {
     const { healthy, behindHealthy } = lagsOf(history)(now)
     if (!isSent || peers < Math.max(1, usual - (history.names.length - healthy.size))) return false
@@ -279,11 +284,13 @@ function stallsOf(history: RunHistory, { name, answers }: NodeTimeline): Spell[]
   const stalls: { from: number; to: number; round: number; isBehind: boolean }[] = []
   for (const [index, { at, round, status }] of answers.entries()) {
     const { head, peers = 0 } = status
+    // The node could have taken the next block of the final chain since another node first showed it.
     const owedAt = blocks[lastIndexUpTo(blocks, ({ height }) => height, head.height) + 1]?.seenAt ?? Infinity
     if (at <= owedAt || finalChain.get(head.height) !== head.hash) continue
     const runRound = required(rounds[round], 'round', round)
     if (at < wholeAt ? !isLeftBehind(runRound, peers) : peers < usual) continue
     const tookBlock = head.hash !== answers[index - 1]?.status.head.hash
+    // A new stall begins after each new head, and after a round that did not count. Otherwise the last one goes on.
     if (tookBlock || stalls.at(-1)?.round !== round - 1) {
       const from = tookBlock ? at : Math.max(owedAt, answers[index - 1]?.at ?? at)
       stalls.push({ from, to: at, round, isBehind: false })

@@ -80,7 +80,8 @@ export function checkValidators(history: RunHistory): CheckResult {
       .filter(({ madeAt }) => madeAt >= since)
       .reverse(),
   })
-  // Turns are counted only since the set has had its last members, but a signature is due under any set.
+  // A change of members reorders the turns, so those count only since the last such change. A signature is due in every
+  // block, so signatures count since the heal.
   const work = workSince(Math.max(healedAt, lastMembersSince(history)))
   const { due, chain } = work
   const signed = signing(history, { ...workSince(healedAt), due })
@@ -101,8 +102,8 @@ export function checkValidators(history: RunHistory): CheckResult {
 }
 
 /**
- * Returns the time after which a block shows that its validator has survived the last boundary, and the last change of
- * the set that a fault has made.
+ * Returns a time shortly after the last boundary, such as a fork, and after the last fault that changed the set. Either
+ * may break a validator, so only a later block or signature shows that it still works.
  */
 function afterLastChangeAt(history: RunHistory): number {
   const changes = history.windows.flatMap(({ compiled, to }) => (compiled.traits.changesValidators ? to : []))
@@ -164,7 +165,7 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
   const { eras, injecting, before, lastRoundAt, deadline } = history
   const changes = eras.slice(1).flatMap(({ weights, fromHeight, at }, index) => {
     const earlier = required(eras[index], 'era', index).weights
-    // A node that catches up passes through the sets of the past.
+    // Changes from before the faults are not judged. A node that syncs may report those late, so the height counts too.
     if (at < injecting || fromHeight <= highestHead(before.at(-1))) return []
     return [...new Set([...earlier.keys(), ...weights.keys()])].flatMap(name => {
       if (!can(history.record.testnet, 'members') && !history.names.includes(name)) return []
@@ -183,9 +184,10 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
     })
   })
   const asked = askedChanges(history, changes)
-  // The chain may punish a validator whose twin ran, and may punish downtime long after it.
+  // A validator whose twin has run did sign twice, so the chain may punish it.
   const twinned = twinnedSince(history)
-  // It may also punish a validator that has no node, unless the blocks show that such validators are working.
+  // The chain may also punish a validator that has no node, unless blocks of unknown makers show that such validators
+  // are working.
   const isSilent = (name: string): boolean => !history.nodeOf(name) && keptBlocks(history).every(({ maker }) => maker)
   return Object.entries(rules).flatMap(([kind, rule]): Answer[] => {
     const ofKind = changes.filter(change => change.kind === kind && !(rule === 'forbidden' && asked.has(change)))
@@ -198,7 +200,7 @@ function setChanges(history: RunHistory, rules: SetRules): Answer[] {
       })
     if (eras.length === 0) return [doubts('missing-data', `the clients report no validator set ${field}`)]
     const text = `no validator ${changeWords[kind as keyof SetRules]} ${field}`
-    // A later stage may still cause it.
+    // The expected change has not come. A later stage of faults may still cause it, so the next stage does not wait.
     return [{ ...missedHarm(history, [faultSpanOf(history)], text, lastRoundAt < deadline), delaysStage: false }]
   })
 }
@@ -211,8 +213,8 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
   const { record, blocks, windows, names } = history
   const { testnet, experiment } = record
   if (knowsNoMaker(history)) return { answers: [], gaps: [producerGap(history)] }
-  // A validator with duties that does not propose leaves empty slots. Where the clients name their owners, chance plays
-  // no part.
+  // With duties, a validator that does not propose leaves empty slots. If the clients name the owner of each, duties.ts
+  // judges those, and no statistical test is needed.
   if (testnet.blocks === 'duties' && emptySlots(history)?.every(({ at, node }) => at < since || node !== undefined))
     return { answers: [] }
   const turns = testnet.blocks === 'unknown' ? turnsBefore(history) : undefined
@@ -226,13 +228,15 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
   const idle = idleIn(chain)
   const pastAt = afterLastChangeAt(history)
   const unproven = idleIn(chain.filter(({ madeAt }) => madeAt >= pastAt))
+  // These are the targets of the faults that hit only some of the nodes.
   const aimed = new Set(
     windows
       .map(({ compiled }) => aimedAt(compiled))
       .filter(targets => targets.length < names.length)
       .flat(),
   )
-  // A rotation promises the target of a fault a turn, however small its weight.
+  // A rotation gives every validator a turn, however small its weight. So the run waits for a block of each target,
+  // unless signatures already show whether it works.
   const owed = isRotation && !hasSignatures ? idle.filter(({ name }) => aimed.has(name)) : []
   const answers = owing.flatMap((validator): Answer[] => {
     const { name } = validator
@@ -243,10 +247,11 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
       .reduce((a, b) => (b.weight / b.total < a.weight / a.total ? b : a))
     const share = Math.min(weight / total, turns?.get(name) ?? 1)
     /**
-     * Returns after how many blocks of other validators chance explains the absence of any one validator with a
-     * probability below `p`.
+     * Returns how many blocks in a row a validator with this share misses by chance with the probability `p`. Each
+     * validator is tested, so `p` is divided by their number.
      */
     const blocksFor = (p: number): number => Math.log(p / owing.length) / Math.log(1 - share)
+    // A validator with a quarter of the weight has a turn every `total / weight` = 4 blocks.
     const [doubted, limit] = isRotation
       ? [(USUAL_TURNS * total) / weight, (MISSED_TURNS * total) / weight]
       : [blocksFor(DOUBTED_BELOW), blocksFor(FAILS_BELOW)]
@@ -257,12 +262,13 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
     const rule = isRotation
       ? `its turn came ${Math.floor((count * weight) / total)} times`
       : `that is no chance (binomial test, p < ${FAILS_BELOW})`
-    // A late machine empties the slots of all validators, so only the blocks of the others show which turns it
-    // left them.
+    // A late machine empties the slots of all validators alike. So the certain part of the count is estimated from the
+    // blocks that the others did make: if three of four equal validators made 9, then 12 slots were usable.
     const certain = Math.min(count, (made * total) / Math.max(1, total - weight))
     const miss = { from, node: name, count, limit, certain }
     if (count > 0 && count >= limit) return [missedCount(history, miss, { text, evidence: [rule] })]
     if (count > doubted) return [doubts('too-short', text)]
+    // The run waits for a validator's next block only if it can last long enough for the absence to become a failure.
     const isProvable = limit * testnet.blockIntervalMs <= settleMs(experiment, testnet)
     // A block that names no producer may be this validator's, so no wait would prove its absence.
     const isShown = isRotation || aimed.has(name) || chain.every(({ isSigned }) => isSigned)
@@ -279,9 +285,9 @@ function proposing(history: RunHistory, { since, due, chain }: Work, hasSignatur
 }
 
 /**
- * Returns, for each validator, the share of the blocks before the faults with which one of its turns began. If the
- * chain promises no schedule, the validators that shared the work must continue at that rate. Under one leader none has
- * to.
+ * For a chain that promises no schedule, returns how often each validator took over from another before the faults, as
+ * a share of all blocks. It must go on at that rate after the heal. If the producer hardly ever changed, the chain has
+ * one leader, and the map is empty because no validator owes a block.
  */
 function turnsBefore(history: RunHistory): Map<string, number> {
   const makers = keptBlocks(history).flatMap(({ madeAt, maker }) => (madeAt < history.injecting ? (maker ?? []) : []))
@@ -334,7 +340,8 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
   }
   const unsigned = new Map([...missing].map(([hash, nodes]) => [hash, new Set(nodes.map(node => node.validator))]))
   const earlier = [...blocks.known.values()].filter(({ hash, madeAt }) => unsigned.has(hash) && madeAt < injecting)
-  // Nodes also report blocks from before the run, when an earlier one may have kept a validator away.
+  // The blocks before the faults show how reliably each validator signs. Those from before the run are used only if
+  // there are too few others, because an earlier run may have kept a validator away.
   const steady = earlier.filter(({ madeAt }) => madeAt >= began)
   const calm = steady.length >= REPEATS ? steady : earlier
   const recent = chain.filter(({ hash }) => unsigned.has(hash))
@@ -346,14 +353,17 @@ function signing(history: RunHistory, { since, due, chain }: Work): CheckResult 
     const owed = calm.filter(({ madeAt }) => isValidatorIn(history, name, madeAt - POLL_MS))
     const usualShare = owed.length > 0 ? owed.filter(isSigned).length / owed.length : 1
     const later = recent.filter(({ madeAt }) => madeAt >= joinedAt)
+    // The blocks are newest first, so `missed` are those since the validator's last signature.
     const last = later.findIndex(isSigned)
     const missed = last < 0 ? later : later.slice(0, last)
+    // A missed block does not count if another validator had the quorum alone for it.
     const outrunBy = missed.flatMap(block => soleValidators(history, block).find(sole => sole !== name) ?? [])
     const count = missed.length - outrunBy.length
     const from = later[last]?.madeAt ?? Math.max(since, joinedAt)
     // A validator that is often late is missing from more consecutive blocks, so its limit is higher.
     const limit = UNSIGNED_BLOCKS / usualShare ** REPEATS
     if (usualShare <= 1 / 2 || (last >= 0 && count <= REPEATS && from >= pastAt)) return []
+    // It has signed recently, but not yet after the last boundary or change of the set.
     if (last >= 0 && missed.length <= REPEATS)
       return [{ ...passes(`${name} has signed no new block yet`, true), delaysStage: true }]
     if (!later[0]) return [doubts('too-short', `${name} has had no block to sign since it joined the validator set`)]

@@ -69,9 +69,9 @@ export function checkAnswers(history: RunHistory): CheckResult {
 }
 
 /**
- * Returns whether both answers are about the same block. A height identifies a block unless the run had two blocks
- * there. If the run saw no block at that height, a node that promises to keep nothing may have made another one after a
- * restart. Other checks judge forks and losses.
+ * Returns whether both answers are about the same block. Answers that name only a height may be about different blocks
+ * in two cases: the run had two blocks at that height, or it saw none there and a node that may forget its blocks has
+ * restarted. Other checks judge such forks and losses.
  */
 function isAboutOneBlock(history: RunHistory, { block, height, first, second }: AnswerPair): boolean {
   if (block !== undefined || height === undefined) return true
@@ -88,6 +88,7 @@ function isAboutOneBlock(history: RunHistory, { block, height, first, second }: 
 function violationIn(history: RunHistory, pair: AnswerPair): Violation | undefined {
   const { name, block, height, first, second } = pair
   const wrong = differencesOf(first, second).filter(difference => !isAllowed(difference, first, second))
+  // A client may give an empty answer about data that it has pruned.
   if (!wrong[0] || (history.record.testnet.prunes && isEmptied(wrong[0]))) return undefined
   const place = height ?? (block && shortHash(block))
   const subject = `${withShortHashes(name)}${place === undefined ? '' : ` in block ${place}`}`
@@ -149,12 +150,13 @@ function judgeErrors(history: RunHistory, all: readonly NodeTry[]): Answer[] {
 }
 
 /**
- * Leaves out the errors about what a node need not serve.
- * - A node must serve what a node with its settings has answered.
- * - It must also serve what its build has answered elsewhere, unless its error says that it does not keep that data.
- * - It must serve the data of a block for as long as it has the block.
- * - It must serve a state or an index for new blocks, down to the greatest depth at which those were served.
- * - For a request from the testnet's file, the file says whether the answer is kept.
+ * Leaves out the errors about what a node need not serve. The tries are of one kind of question and one build. The
+ * *depth* of a try is how far its block was below the node's head.
+ * - A node must serve a kind of question if a node with its settings has answered it.
+ * - It must also do so if its build has answered it elsewhere, unless its error says that it does not keep that data.
+ * - It must serve the data of a block (`isKept`) for as long as it has the block.
+ * - It must serve a state or an index only for new blocks, down to the greatest depth at which those were served.
+ * - A request from the Testnet's file (`isListed`) must be served only if the file says that its answer is kept.
  */
 function owedTries(history: RunHistory, tries: readonly NodeTry[]): NodeTry[] {
   const { testnet } = history.record
@@ -205,9 +207,12 @@ function gapsOf(checks: readonly AnswerCheck[], tries: readonly NodeTry[]): Gap[
   return [...unasked, ...unanswered]
 }
 
-/** Returns whether a node has only just started, and has yet to be asked about its blocks. */
+/**
+ * Returns whether the run should wait for more questions: a node has only just started and has not been asked yet, or a
+ * restarted node is still being asked about its old blocks.
+ */
 function awaitsQuestions(history: RunHistory, checks: readonly AnswerCheck[]): boolean {
-  // The questions begin after `indexWithin`, and get as long again.
+  // The questions begin `indexWithin` after a start, and the run waits as long again for them.
   const since = history.lastRoundAt - 2 * indexWithinMs(history.record.testnet)
   return history.expected.some(node => {
     const startedAt = timelineOf(history, node).processes.at(-1)?.answers[0]?.at ?? -Infinity

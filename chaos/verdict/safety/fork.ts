@@ -72,13 +72,14 @@ export function checkFork(history: RunHistory): CheckResult {
   const isApart = record.experiment.expect === 'apart'
   const conflicts = conflictsOf(history, reports)
   const setbacks = setbacksOf(history).filter(({ isRestart }) => !isRestart)
-  // A command may have restarted an attached node between two polls.
+  // A *setback* means that a node gave up a final block. Where Trellis does not start the nodes, a restart between two
+  // polls may go unseen. The premise `disk` then lets a command that may have changed the node's data excuse it.
   const reverted = setbacks.flatMap(it =>
     it.isCertain ? { ...it, ...(!can(record.testnet, 'starts') && { premises: ['disk' as const] }) } : [],
   )
-  // Without votes, only the client knows when a block may become final.
+  // The quorum can be checked only where votes decide finality.
   const isVoted = isFinalByVotes(finality)
-  // The user's commands do not show exactly when which votes could pass.
+  // It also takes Trellis' own link rules. A cut by the user's commands does not show exactly when votes could pass.
   const knowsVoters = isVoted && can(record.testnet, 'linkRules') && knowsAllWeights(history)
   const breaches = knowsVoters ? withoutQuorum(history, reports) : []
   const answers = [
@@ -112,8 +113,8 @@ export function finalityReports({ events, rounds }: RunHistory): FinalityReport[
     if (at < (reports.get(hash)?.at ?? Infinity) - earlierMs) reports.set(hash, { node, at, hash, height })
   }
   for (const { node, event } of events('finalized')) add(node, event.at, event, 0)
-  // An event has the exact time. But an event that is much later than a sample comes from another process, which
-  // learned of the block again.
+  // An event has the exact time, so it is preferred to a sample that is slightly earlier. But an event that is much
+  // later than the sample comes from a restarted process, which learned of the block again.
   for (const { digests, answeredAt } of rounds)
     for (const [node, { finalized }] of digests)
       add(node, required(answeredAt.get(node), 'the answer of node', node), finalized, SPELL_MS)
@@ -131,6 +132,8 @@ function conflictsOf(history: RunHistory, reports: readonly FinalityReport[]): V
   }
   // Height 0 may be the sidecar's placeholder for a genesis that the client does not name.
   const inOrder = reports.filter(({ height }) => height > 0).sort((a, b) => a.at - b.at)
+  // The reports are grouped by height, the lowest first. Each height must have one block, and the block of the next
+  // height must descend from it.
   const ladder = [...groupByKey(inOrder, ({ height }) => height).values()].sort(([a], [b]) => a.height - b.height)
   return ladder.flatMap(([first, ...others], index) => {
     const rival = others.find(({ hash }) => hash !== first.hash)
@@ -141,17 +144,17 @@ function conflictsOf(history: RunHistory, reports: readonly FinalityReport[]): V
 }
 
 /**
- * Returns the blocks that a node reports as final although the votes of a quorum cannot have reached it. A checkpoint
- * is finalized by the votes for the next checkpoint. So those votes were cast after that block was made, and travelled
- * over the links that existed since.
+ * Returns the blocks that a node reports as final although the votes of a quorum cannot have reached it. The votes were
+ * cast between `firstVotes` and the report, and must have travelled over the links that existed in that time.
  */
 function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]): Violation[] {
   const { record, names, windows } = history
-  // Votes may have passed a fault whose effect is not proven.
-  // Only for a partition does that proof rule out a way through nodes that the Testnet does not name.
+  // A fault counts as a barrier only if its effect is proven. If Trellis does not know all nodes of the network, votes
+  // may also go around a fault through an unknown node. Only the proof of a partition rules that out.
   const mayBeBypassed = windows.filter(({ compiled: { traits } }) => traits.link && !traits.splitsNetwork)
   const unproven = [...unprovenBarriers(history), ...(can(record.testnet, 'members') ? [] : mayBeBypassed)]
-  // A node may also have voted during an interruption, or where a fault could not be injected or lifted.
+  // Likewise, a node counts as stopped only under a fault that is proven, and that was injected and lifted without
+  // errors. It may have voted during an interruption.
   const doubted = [
     ...unproven.map(window => window.record),
     ...record.windows.filter(({ failures }) => failures.length > 0),
@@ -173,7 +176,7 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
   const totals = new Map<Weights, number>()
   const reachable = new Map<Weights, Map<ReadonlySet<string>, number>>()
   return reports.flatMap(({ node, at, hash, height }) => {
-    // Every node begins with the genesis.
+    // The genesis is final without any votes.
     const weights = height === 0 ? undefined : validatorsOfHeight(history, height)
     const block = history.blocks.known.get(hash)
     if (!weights || !block) return []
@@ -184,12 +187,13 @@ function withoutQuorum(history: RunHistory, reports: readonly FinalityReport[]):
     const voters = connectivity.reaching(node, since - CLOCK_MS, at + CLOCK_MS)
     // Nothing is known of the links of a validator without a node, so it counts unless the block lacks its signature.
     const absent = unsigned.get(`${node} ${hash}`)
+    // This is the whole weight, less that of the nodes that could not reach this one, and less that of `absent`.
     const reachedIn = (set: Weights): number =>
       reachable
         .getOrInsertComputed(set, () => new Map())
         .getOrInsertComputed(voters, () => weightIn(set) - weightIn(set, known.difference(voters))) -
       (absent ? weightIn(set, absent) : 0)
-    // The votes for a checkpoint are cast under the sets of later blocks.
+    // The votes for a checkpoint are cast while later blocks are made, so a quorum of any set since then is enough.
     const later = record.testnet.finality === 'instant' ? [] : validatorSetsIn(history, { from: block.madeAt, to: at })
     const isEnough = (set: Weights): boolean =>
       set.size === 0 || hasQuorum(reachedIn(set), totals.getOrInsertComputed(set, weightIn), record.testnet)
@@ -216,7 +220,10 @@ function unsignedByOthers({ events, nodes, record }: RunHistory): Map<string, Re
   )
 }
 
-/** Returns when the newest transaction of a block was sent. No vote is older, whatever time the header shows. */
+/**
+ * Returns when the newest transaction of a block was sent. The block did not exist before that, whatever time its
+ * header shows, so no vote for it is older.
+ */
 function lastSendIn(history: RunHistory, { hash, seenAt }: BlockFacts): number {
   const { log } = workloadOf(history)
   const transactions = log.blocks.get(hashKey(hash))?.transactions ?? []
@@ -231,9 +238,11 @@ function lastSendIn(history: RunHistory, { hash, seenAt }: BlockFacts): number {
 function firstVotes({ blocks, record }: RunHistory): (block: BlockFacts, before: number) => number {
   const { checkpointInterval, blockIntervalMs } = record.testnet
   if (record.testnet.finality === 'instant') return block => proposedAfter({ blocks, record }, block)
-  // The next epoch begins then at the earliest, whichever slots are empty.
+  // With duties, a checkpoint is finalized by the votes of a later epoch, so they come at least one epoch after it.
   if (record.testnet.blocks === 'duties')
     return ({ madeAt, stampedAt }) => Math.min(madeAt, stampedAt) + checkpointInterval * blockIntervalMs
+  // Otherwise a checkpoint is finalized by the votes for the next one. `next` has for each checkpoint the earliest time
+  // at which such a successor can have been made.
   const next = new Map<string, number>()
   for (const block of blocks.known.values()) {
     const { hash, height } = block
@@ -247,7 +256,7 @@ function firstVotes({ blocks, record }: RunHistory): (block: BlockFacts, before:
   }
   return (block, before) => {
     const successor = next.get(block.hash)
-    // Other clients' chains can finalize a block without a later one.
+    // If no successor is known from before the report, the votes may be as old as the block itself.
     return successor !== undefined && successor <= before ? successor : madeAfter(block)
   }
 }

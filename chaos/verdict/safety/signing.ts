@@ -13,7 +13,7 @@ export function checkSigning(history: RunHistory): CheckResult {
   const { nodes, events, countsFrom, record } = history
   const { reportsDoubleSigning, blocks, attackers } = record.testnet
   const honest = new Map(nodes.flatMap(({ name, validator }) => (validator ? [[validator, name]] : [])))
-  // Nodes also report what they found before this run, and find it again when they sync.
+  // A proof from before this run does not count, even if a node finds it again while it syncs.
   const earlier = new Set<string>()
   const isOfTwin = twinFinder(history)
   const reported = events('equivocation').filter(({ event }) => {
@@ -21,8 +21,10 @@ export function checkSigning(history: RunHistory): CheckResult {
     if (at < countsFrom) earlier.add(`${producer} ${height}`)
     return !earlier.has(`${producer} ${height}`) && !isOfTwin(event)
   })
-  // A beacon node may not know which node has a validator, but all of them belong to the testnet.
+  // With duties, a beacon node may name a validator that Trellis cannot match to a node. All validators of such a chain
+  // belong to the testnet, so the proof counts anyway.
   const proofs = reported.filter(({ event }) => honest.has(event.producer) || blocks === 'duties')
+  // Without attackers, a proof against an unknown key may be against an honest validator under another name.
   const gaps = (attackers ? [] : reported.slice(0, 1)).map(({ node, event }) => ({
     reason: `${node} has a proof against ${event.producer}, which is no validator that Trellis knows`,
     fix: 'let the client report the name or public key of a validator of the file',
@@ -56,6 +58,7 @@ function twinFinder(history: RunHistory): (proof: EventOf<'equivocation'>) => bo
   const twinned = twinnedSince(history)
   const firstHeight = highestHead(history.rounds.find(({ views }) => views.length > 0))
   return ({ producer, at, height }) => {
+    // If the key matches no node, any twin may explain the proof. Heights up to `firstHeight` are from before this run.
     const owner = history.nodes.find(({ validator }) => validator === producer)
     return (owner ? [owner] : history.nodes).some(
       ({ name, twin }) => twin && (height <= firstHeight || at >= (twinned.get(name) ?? Infinity)),

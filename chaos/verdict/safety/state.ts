@@ -23,7 +23,8 @@ export function checkState(history: RunHistory): CheckResult {
   const splits = compared
     .map(ofBlock => [...groupByKey(ofBlock, ({ root }) => root)].map(([root, its]) => ({ name: shortHash(root), its })))
     .filter(sides => sides.length > 1)
-  // Only two nodes may have been sampled at the first block that differs. Later blocks show which of the two is alone.
+  // If only two nodes were sampled at a block, either may be the wrong one. So `odd` is the smallest minority at any
+  // block that differs, which may be a later one at which more nodes were sampled.
   const [odd] = splits.map(sides => outsiders(sides.map(nodesOf))).sort((a, b) => a.length - b.length)
   const roots = splits.map(sides =>
     divergence(history, 'state roots', required(sides[1], 'the second side').its[0], sides, odd),
@@ -41,7 +42,10 @@ export function checkState(history: RunHistory): CheckResult {
   }
 }
 
-/** Returns the gap, if there is one. A client promises one state by reporting its root. */
+/**
+ * Returns a gap if nodes report no state root, or if no two roots could be compared. Only the second can prevent a
+ * pass, because a client that reports no root has promised nothing about it.
+ */
 function gapsOf({ full, expected }: RunHistory, reports: Reports, compared: number): Gap[] {
   const reporting = new Set(reports.map(({ node }) => node))
   const silent = full.filter(node => !reporting.has(node) && expected.includes(node))
@@ -76,9 +80,9 @@ function divergence(
 }
 
 /**
- * Returns where a node began to report another validator set than most nodes did at the same time and on the same head.
- * A node may report a new set shortly before or after the block that begins it, but not on `REPEATS` heads in a row. If
- * the disagreement has halted the chain, it may not last longer than a node may be behind.
+ * Returns a violation for each node that kept reporting another validator set than most nodes did at the same time and
+ * on the same head. A node may report a new set shortly before or after the block that begins it. So a difference
+ * counts only on `REPEATS` heads in a row, or if it lasts for long on one head, as when it has halted the chain.
  */
 function findOtherValidatorSets(history: RunHistory): Violation[] {
   const sets = new Map<string, { readonly set: string; readonly fromHeight: number }>()
@@ -112,7 +116,8 @@ function findOtherValidatorSets(history: RunHistory): Violation[] {
       }
       const { first, heads } = streaks.getOrInsert(node, { first: here, heads: new Map() })
       const isLong = at - heads.getOrInsert(hash, at) > followsWithinMs(history.record.testnet)
-      // A node that has just started may know only the set of its head.
+      // A node that has just started may know only the set of its head, while the others report that of the next block.
+      // So on one head, only reports about the same block contradict each other.
       const isContradicted =
         isLong && onOneHead.some(other => other.set !== set && other.isOfNextBlock === isOfNextBlock)
       if (heads.size >= REPEATS || isContradicted) found.add(first)

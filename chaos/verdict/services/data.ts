@@ -13,9 +13,11 @@ import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { type Answer, doubts, missedLimit, passes } from '../answer.ts'
 
 interface Times {
-  /** `since` is when the nodes had healed, `from` when the service had caught up, and `dueAt` when its time is over. */
+  /** When the nodes had healed. */
   readonly since: number
+  /** When the service had caught up. */
   readonly from: number
+  /** When the service's time to recover is over. */
   readonly dueAt: number
 }
 
@@ -45,8 +47,8 @@ export function judgeData(
   const last = required(readings.at(-1), 'the last reading of a service')
   const { service: name, node } = last
   /**
-   * Returns the answer of the node that the service agrees with. Without a height in the requests, it may be a
-   * little older.
+   * Returns the comparison whose value from the node equals the service's value in this reading. Unless both requests
+   * named the same height (`isPinned`), the service may lag, so the node's values of the last `lagMs` count too.
    */
   const matchOf = (reading: RecordedReading) => {
     const { at, comparison } = reading
@@ -70,6 +72,7 @@ export function judgeData(
     reading => !matchOf(reading) && !reading.comparison?.isOrderUnclear,
   )
   const { differences = [], isPinned = false } = differing.at(-1)?.comparison ?? {}
+  // Without a common height, a lagging service always differs somewhere. So one and the same difference must last.
   const lasting = differences
     .map(text => ({
       text,
@@ -90,7 +93,7 @@ export function judgeData(
   const failureOf = (reading: RecordedReading) => reading.compareFailure ?? reading.progressFailure
   const unanswered = trailing(readings, reading => !reading.comparison && failureOf(reading)?.side !== 'node')
   const why = last.silence ?? failureOf(last)?.message ?? '`progress` gave no height'
-  // A request that has never had a fitting answer may be wrong itself.
+  // If the answer does not fit the request's expression, and never has, the mistake may be in the user's file.
   const isSuspect = failureOf(last)?.isMistake && !all.some(({ comparison }) => comparison)
   if (hasLasted(unanswered) && !isSuspect && (last.silence ?? failureOf(last)))
     return missed(unanswered, `${name} gave no data for ${span(last.at - timeOfReadings(unanswered).from)}: ${why}`)

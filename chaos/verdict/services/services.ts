@@ -38,7 +38,7 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
   const result = (more: readonly Answer[], remark?: string): CheckResult => ({
     answers: [...processAnswers(serviceHistory, service), ...more]
       .map(answer => unlessExcused(serviceHistory, answer, ['start']))
-      // Whatever disturbs a node also disturbs the services that use it.
+      // An interruption of a node that the service uses can also excuse a failure of the service.
       .map(answer => ({ ...answer, premises: ['calm'], suspects: uses })),
     limit: `no crash${demands && `; within ${within} ${timePhrasesOf(history).afterLast} ${demands}`}`,
     checked: { count: serviceHistory.rounds.filter(({ digests }) => digests.has(name)).length, unit: 'sample' },
@@ -51,6 +51,7 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
     return { answers: faults ? [passes(text)] : [] }
   }
   const end = exits.at(-1)
+  // The service may be a one-off task, such as a migration, which has ended successfully.
   if (service.mayFinish && end && hasFinishedTask(exits)) {
     if (!faults) return { answers: [] }
     const text = `${name} finished with exit code 0 ${moment(serviceHistory, end.at)}`
@@ -98,9 +99,9 @@ export function checkService(history: RunHistory, service: RunService): CheckRes
 }
 
 /**
- * Returns the gap of a Compose service that does not run steadily even without a fault, so that no fault is to blame
- * for its ends. The Testnet promises nothing about such a service, but an experiment that selects it is meant to
- * test it.
+ * Returns the gap of a Compose service that ended or did not run even before the first fault, so that no fault can be
+ * blamed for its ends. The gap prevents a pass only if a fault targets the service, because the experiment is then
+ * meant to test it.
  */
 function findUnsteadiness({ record, injecting, before }: RunHistory, name: string): Gap | undefined {
   const early = record.exits?.find(({ node, at, askedBy }) => node === name && at < injecting && !askedBy)
@@ -113,8 +114,8 @@ function findUnsteadiness({ record, injecting, before }: RunHistory, name: strin
 }
 
 /**
- * Applies the checks of crashes and alarms to a service. Their advice is reworded, because a service has the fields of
- * `client.exec` directly.
+ * Applies the checks of crashes and alarms to a service. Their advice names fields such as `client.exec.stopSignal`. A
+ * service has those without the prefix, so the advice is reworded.
  */
 function processAnswers(serviceHistory: RunHistory, { name, neededBy }: RunService): Answer[] {
   const usualLimit = `only faults end it${neededBy ? `; ${ALLOW_EXITS}` : ''}`
@@ -129,9 +130,9 @@ function processAnswers(serviceHistory: RunHistory, { name, neededBy }: RunServi
 }
 
 /**
- * Returns the height that the service must reach, and by when. The goal is the node's first block after the heal. If
- * possible, it is also above the service's first height since the heal, which may be that of a dead branch. So no
- * earlier state can be mistaken for the goal.
+ * Returns the height that the service must reach, and by when. The goal is the node's first new block after the heal.
+ * But the service may still be on a reverted branch, for example at height 52 while the node is at 50, and would seem
+ * to have reached 51. So the goal is then 53, provided that the node gets that far.
  */
 function goalOf({ rounds, deadline, record }: RunHistory, readings: readonly RecordedReading[], since: number) {
   const { node } = required(readings[0], 'the first reading of a service')

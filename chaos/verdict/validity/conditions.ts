@@ -65,6 +65,7 @@ function stoppedEvents(history: RunHistory): Answer[] {
   // Light nodes import no blocks: they report their heads.
   for (const { node, event } of [...events('block'), ...events('head').filter(({ node }) => !full.includes(node))])
     reportedAt.set(node, Math.max(event.at, reportedAt.get(node) ?? 0))
+  // A node is quiet if, since the faults, its samples show several new blocks after the last one that it reported.
   const quiet = expected.filter(node => {
     const unreported = { from: Math.max(reportedAt.get(node) ?? 0, faults?.to ?? Infinity), to: lastRoundAt - POLL_MS }
     const heights = timelineOf(history, node).answers.flatMap(({ at, chain }) =>

@@ -38,11 +38,12 @@ export function checkEffect(history: RunHistory): CheckResult {
     ),
   ]
   const step = failedStep(record)
-  // These already have a doubt that names its cause, so a guess at another one would mislead.
+  // A fault that could not be lifted, and the steps of a run in which one has failed, already have a doubt that names
+  // the cause. A second doubt about their effect would only mislead.
   const isExplained = ({ window }: WindowEffect): boolean =>
     window.record.failures.some(({ isAtEnd }) => isAtEnd) ||
     (step !== undefined && window.compiled.traits.commands === 'beside-nodes')
-  // Faults without effect come first, because the evidence is cut short.
+  // Faults without effect come first, because a finding shows only the first lines of its evidence.
   const effects = ownEffects(history).toSorted((a, b) => Number(a.holds === true) - Number(b.holds === true))
   return {
     answers: [
@@ -94,8 +95,8 @@ function judgeFault(history: RunHistory, name: string, repetitions: readonly Win
 }
 
 /**
- * Returns the lateness that explains why a fault of links has no counters. The runner asks for them at the fault's
- * end, and retries only until the lease is over.
+ * Returns the lateness that explains why a network fault has no counters. The runner asks the nodes for them when the
+ * fault ends, and gives up when its lease is over, so a busy machine can lose them.
  */
 function latenessAtEnd(history: RunHistory, { holds, window }: WindowEffect): string | undefined {
   const { compiled, record, gone } = window
@@ -106,9 +107,9 @@ function latenessAtEnd(history: RunHistory, { holds, window }: WindowEffect): st
 }
 
 /**
- * Returns the repetitions of one fault that keep it from counting as effective. Among many repetitions, some meet a
- * quiet link or a node that is down, or lose their counters with a process. That is accepted as long as most took
- * effect. A repetition that went wrong is never accepted.
+ * Returns the repetitions of one fault that keep it from counting as effective. Some repetitions may hit an idle link
+ * or a node that is down, or lose their counters when a process ends. That is accepted as long as most took effect. A
+ * repetition that had something to act on, and is known to have had no effect, is never accepted.
  */
 function unproven(repetitions: readonly WindowEffect[]): WindowEffect[] {
   const open = repetitions.filter(({ holds }) => holds !== true)
@@ -117,7 +118,8 @@ function unproven(repetitions: readonly WindowEffect[]): WindowEffect[] {
 
 /**
  * Returns whether a fault that should last until the end of the run has ended early. The supervisor ends even such a
- * fault when its lease expires, in case the runner is gone. A stopped node then answers again.
+ * fault when its lease expires, in case the runner is gone. For a stopped node, that shows when it answers again. For a
+ * program that was replaced without a change of release, it is assumed if the run has outlasted the lease.
  */
 function hasLapsed({ rounds, ended }: RunHistory, { compiled, record }: Window): boolean {
   const lapsedAt = record.plannedEnd + ALLOWANCE_MS

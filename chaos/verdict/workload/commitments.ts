@@ -2,9 +2,10 @@
 // receipts, with what Trellis' wallets have computed from the content of the blocks. A *reading* is one node's answer
 // with that content.
 //
-// Many chains have the API of a standard, but hash in their own way. So a field is demanded only if it was right in
-// some block of the same format. A chain with other rules cannot get a hash right by accident. That can happen for
-// `gasUsed` and `logsBloom`, so the wallet restricts these two further (ADR 13).
+// Many chains have the API of a standard such as Ethereum's, but hash in their own way. So a field must be right only
+// if it was right in some block of the same *format*, such as one with the same types of transactions. That shows that
+// the chain follows the standard, because a hash cannot be right by accident. `gasUsed` and `logsBloom` can, so the
+// wallet restricts these two further (ADR 13).
 
 import type { BlockReading } from '../../../api/workload/operations.ts'
 import { required } from '../../../foundation/required.ts'
@@ -77,7 +78,10 @@ const countBlocks = (all: readonly Comparison[]): number => new Set(all.map(({ r
 const differenceOf = ({ field, claimed, computed, header }: Comparison): string =>
   `\`${field}\` of block ${header.height} is ${claimed}, but the content gives ${computed}`
 
-/** Returns the violation of one reading. `right` are the comparisons for which its first field is demanded. */
+/**
+ * Returns the violation of one reading. `right` are the comparisons which show that the chain follows the standard for
+ * the first wrong field.
+ */
 function violationOf(wrong: FilledGroup<Comparison>, right: readonly Comparison[]): Violation {
   const [first] = wrong
   const { field, reading, header } = first

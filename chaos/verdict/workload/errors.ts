@@ -55,8 +55,8 @@ function judgeErrors<O extends Operation>(history: RunHistory, all: readonly O[]
 }
 
 /**
- * Judges the reads of the newest state. No chain promises older states, and an API may refuse a key that does
- * not exist.
+ * Judges the errors of reads. Only a read of the newest state is owed, because no chain promises older states. Its key
+ * must also be known to exist, from an answered read or a block, because an API may refuse a missing key.
  */
 export function judgeReadErrors(history: RunHistory, reads: readonly OperationOf<'read'>[]): Answer[] {
   if (reads.every(isAnswered)) return []
@@ -87,7 +87,8 @@ export function judgeLookupErrors(history: RunHistory): Answer[] {
   const { lookup = [], lookups = [] } = operationsByKind(history)
   const { log } = workloadOf(history)
   const tree = blockTreeOf(history)
-  // An answer that finds no block does not show that the index is ready.
+  // A lookup that was answered with "not found" must not end a streak of errors, because it does not show that the
+  // index works.
   const telling = lookup.filter(it => !isAnswered(it) || it.found === 'block')
   return judgeErrors(history, [...telling, ...lookups], {
     name: 'every lookup',
@@ -101,7 +102,8 @@ export function judgeLookupErrors(history: RunHistory): Answer[] {
 }
 
 /**
- * Judges the queries of events in the blocks that a node must index. A group of nodes may limit the width of a range.
+ * Judges the errors of queries of events. A query is owed if the node must index its blocks. Nodes may limit the width
+ * of a range, so it must also be no wider than one that the node's group has answered.
  */
 export function judgeEventErrors(history: RunHistory, queries: readonly OperationOf<'events'>[]): Answer[] {
   const tree = blockTreeOf(history)
@@ -123,8 +125,8 @@ export function judgeEventErrors(history: RunHistory, queries: readonly Operatio
 
 /**
  * Judges the errors of sends. A node rightly refuses a transaction that it may already have, one that conflicts with an
- * earlier one, and one whose predecessor is not in its blocks. If sends wait for a block, a late error may only end
- * that wait.
+ * earlier one, and one whose predecessor is not in its blocks. If sends usually wait for a block, an error after a
+ * second or more may only mean that the node gave up waiting.
  */
 export function judgeSendErrors(history: RunHistory): Answer[] {
   const { log } = workloadOf(history)
@@ -149,8 +151,8 @@ export function judgeSendErrors(history: RunHistory): Answer[] {
 }
 
 /**
- * Tells whether the node has refused the next transaction of an account that had worked, and never took one in
- * its place.
+ * Tells whether the node has refused the next transaction of an account that had worked, and never took one in its
+ * place. Such refusals form a streak of their own, so that the sends of other accounts cannot hide a stuck one.
  */
 function blocksItsAccount(history: RunHistory, send: OperationOf<'send'>): boolean {
   const { node, outcome, spends, follows, isReplacement } = send

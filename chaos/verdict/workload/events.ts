@@ -19,8 +19,9 @@ type Query = OperationOf<'events'>
 type Events = readonly { readonly id: string; readonly event: string }[]
 
 /**
- * Returns a function that gives the lists of events that are right for a block, or undefined if they are unknown.
- * Trellis asks for the events that its wallet shows. A user's own workload asks for those that only its sends declare.
+ * Returns a function that gives the lists of events that are right for a block, or undefined if they are unknown. There
+ * can be two lists, because two kinds of query exist. Trellis asks for the events that the results of blocks have
+ * `shown`. The user's own workload asks for those that only its sends have `declared`.
  */
 const expectedEventsOf = oncePerHistory(history => {
   const known = new Map<TreeBlock, Record<'shown' | 'declared', Events>>()
@@ -38,6 +39,7 @@ const expectedEventsOf = oncePerHistory(history => {
   }
   return (block: TreeBlock, height: number): Events[] | undefined => {
     const lists = known.get(block)
+    // The block's branch skips this height, as with an empty slot, so it has no events there.
     if (block.height !== height) return [[]]
     return lists && (sources.size > 0 ? [...sources].map(source => lists[source]) : [[]])
   }
@@ -61,6 +63,7 @@ export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTall
   const tree = blockTreeOf(history)
   const expectedAt = expectedEventsOf(history)
   const range = indexRangeOf(history, query)
+  // The node can only have been on a branch that reaches this height.
   const reaching = range.isCertain && !range.wasSlowed ? range.low : 0
   const outside = events.find(({ height }) => height < fromHeight || height > toHeight)
   if (outside)
@@ -91,10 +94,12 @@ export function judgeEvents(history: RunHistory, query: Query, tally: AnswerTall
     }
     const [expected] = lists
     if (!expected || lists.includes(undefined)) continue
+    // Other events are wrong, unless the node's head is unknown or they may be from a block that nobody saw.
     if (seen.length > 0 && range.isCertain && !(range.mayHaveUnseen && height > reaching))
       return void tally.wrong(query, 'events', () =>
         fails('proof', describeDifference(history, query, height, expected, seen)),
       )
+    // Missing events are wrong only once the node has had its time to index the block.
     const owed = seen.length === 0 && blocks.find(block => owesIndex(history, query, block))
     const said = () => ({
       ...describeDifference(history, query, height, expected, seen),

@@ -34,8 +34,8 @@ export function forbiddenExecutions(history: RunHistory): { violations: Violatio
   const conflicts = [...log.conflicts.values()]
     .map(rivals => [...rivals].filter(each => successes(each).length > 0))
     .filter(executed => executed.length > 1)
-  // A refusal applies to only one attempt. A block from before that attempt shows that somebody had already sent these
-  // bytes.
+  // A refusal applies to only one attempt, so the transaction must have been sent just once. If its block is older than
+  // that attempt, somebody else had sent the same bytes, and the node was right to refuse them.
   const refused = log.sent.filter(each => {
     const { outcome, start } = firstSendOf(each)
     const first = outcome === 'failed' && each.sends.length === 1 && successes(each)[0]

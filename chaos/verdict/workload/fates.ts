@@ -61,19 +61,23 @@ export interface MissingTransaction {
   readonly replacement: OperationOf<'send'> | undefined
 }
 
-/** Returns the unread blocks that may have a transaction of the workload, and until when the chain was read. */
+/**
+ * Returns the unread blocks that may have a transaction of the workload, and until when the chain was read. `holes` are
+ * the unread blocks below the last one that was read.
+ */
 export const unreadPart = oncePerHistory(history => {
   const { chain, log } = workloadOf(history)
   const firstAt = log.sent[0]?.sends[0]?.start ?? Infinity
   const fromHeight = history.record.workload?.fromHeight ?? chain.find(({ results }) => results)?.height ?? 0
   const last = chain.findLast(({ results }) => results)
-  // A reorg can replace the blocks below the first one that was read. The genesis has no transaction of the workload.
+  // Only blocks since the first send matter, and never the genesis. The workload reads from `fromHeight` on, so a lower
+  // block matters only if it came clearly after that send, which means that a reorg has replaced it.
   const unread = chain.filter(
     ({ results, height, seenAt }) =>
       !results && height > 0 && seenAt >= firstAt + (height < fromHeight ? SPELL_MS : -CLOCK_MS),
   )
   const holes = unread.filter(({ height }) => height < (last?.height ?? Infinity))
-  // The newest blocks are always still to be read.
+  // The newest blocks are always unread for a moment. Reading has fallen behind if one of them has waited for long.
   const isBehind = (unread[holes.length]?.seenAt ?? Infinity) < history.lastRoundAt - RESPONDS_WITHIN_MS
   return {
     unread,
@@ -95,6 +99,7 @@ const droppedFinalBlocks = oncePerHistory((history): Set<string> => {
   const { log, onChain } = workloadOf(history)
   const shown = history.rounds.flatMap(({ digests }) => [...digests.values()].map(({ finalized }) => finalized.hash))
   const dropped = new Set([...new Set(shown)].map(hashKey).filter(hash => !onChain.has(hash)))
+  // The ancestors of a final block were final too. The loop also visits the hashes that it adds.
   for (const hash of dropped) {
     const parent = log.blocks.get(hash)?.parent
     if (parent !== undefined && !onChain.has(parent)) dropped.add(parent)
@@ -114,8 +119,9 @@ function wasFinal(history: RunHistory, { sends, executions }: TransactionFacts):
 }
 
 /**
- * Returns the time from which the chain could execute the transaction, or Infinity if it follows one that was not
- * executed.
+ * Returns the time from which the chain could execute the transaction. That is when it was accepted, when a block that
+ * was later reverted had it, or when its predecessor was executed, whichever came last. Returns Infinity if its
+ * predecessor never was.
  */
 function readyTime(history: RunHistory, { executions }: TransactionFacts, send: OperationOf<'send'>): number {
   const { log, keptExecutions, onChain } = workloadOf(history)
@@ -128,15 +134,15 @@ function readyTime(history: RunHistory, { executions }: TransactionFacts, send: 
 }
 
 /**
- * Tells whether the process that accepted the transaction no longer knew it, although it was in no block and no rival
- * had replaced it.
+ * Tells whether the node has dropped the transaction by itself: a lookup at the process that had accepted it found it
+ * nowhere, although it was in no block, no rival had been sent, and no fault had stopped the node.
  */
 function wasDropped(history: RunHistory, transaction: TransactionFacts, send: OperationOf<'send'>): boolean {
   const { log, chain } = workloadOf(history)
   const { node, spends = '' } = send
   if (transaction.executions.length > 0 || !log.nodesShowingPools.has(node) || !history.nodeOf(node)) return false
   const from = readyTime(history, transaction, send)
-  // It may have been passed on to a peer, which needs blocks with room.
+  // The node may have passed it on to a peer, so the chain must first have had time and room to include it.
   const hadTime = (to: number): boolean =>
     to - from >= RESPONDS_WITHIN_MS && countBlocksIn(chain, { from, to }) >= REPEATS && !isDraining(history, to)
   const denial = transaction.denials?.find(it => it.node === node && hadTime(it.start))
@@ -158,16 +164,20 @@ export function findFate(history: RunHistory, transaction: TransactionFacts): Mi
   const isPooled = lookups.some(({ found }) => found === 'pool')
   const isFinal = wasFinal(history, transaction)
   const accepted = transaction.sends.filter(({ outcome }) => outcome === 'ok')
+  // A restart or an expiry is no excuse if a mempool still has the transaction. Nor is a restart if the node had
+  // dropped it before.
   const excuseOf = (send: OperationOf<'send'>): LossExcuse | undefined =>
     lossExcuses(history, send, readyTime(history, transaction, send)).find(excuse =>
       excuse === 'restart' ? !(isPooled || wasDropped(history, transaction, send)) : excuse !== 'expiry' || !isPooled,
     )
-  // Each node that accepted it needs an excuse.
+  // If several nodes accepted it, each of them needs an excuse.
   const unexcused = accepted.find(send => isFinal || !excuseOf(send))
   const send = unexcused ?? required(accepted[0], 'the accepted send of a transaction')
   const readyAt = isFinal ? send.end : readyTime(history, transaction, send)
   const winner = send.spends === undefined ? undefined : winners(history).get(send.spends)
-  // A sender that takes its nonces from the node replaces a lost transaction without knowing it.
+  // A rival that won is a *replacement* if it was sent because this transaction seemed lost, and so does not excuse the
+  // loss. Trellis marks its own. A sender that asks the node for its next nonce replaces a transaction without knowing
+  // it, so a rival also counts if it was first sent when this one was overdue.
   const replacement = winner?.sends.find(({ isReplacement, start }, index) =>
     isReplacement ? start > send.start : index === 0 && wasOverdue(history, send.node, { from: readyAt, to: start }),
   )
@@ -178,16 +188,19 @@ export function findFate(history: RunHistory, transaction: TransactionFacts): Mi
   if (!isFinal && lookups.some(({ isUnderpriced }) => isUnderpriced)) return as('underpriced')
   const excuse = unexcused ? undefined : excuseOf(send)
   if (excuse && heal.lostTransactions === undefined) return as(excuse)
-  // A replacement that came too soon may have displaced one that was only slow.
+  // If the replacement was executed before this one was overdue, this one may only have been slow.
   const isDoubtful = replacement && !excuse && !wasDropped(history, transaction, send)
   const replacedAt = (): number => required(winner && includedIn(winner), 'the block of a replacement').seenAt
   if (isDoubtful && !wasOverdue(history, send.node, { from: readyAt, to: replacedAt() })) return as('unclear')
   if (send.id === undefined || send.start <= unreadPart(history).unclearUntil) return as('unclear')
   if (replacement) return as('lost')
+  // A long wait proves the loss, unless a mempool still has the transaction, a reverted block had it, or the user has
+  // set a time limit of their own, which `fateByTime` applies.
   const mayReturn = isPooled || transaction.executions.length > 0 || heal.includedWithinMs !== undefined
   if (!mayReturn && wasLongOverdue(history, send.node, { from: readyAt, to: unreadPart(history).readUntil }))
     return as('lost', true)
-  // Many APIs do not look into the mempool.
+  // Many APIs do not look into the mempool. So a lookup that found nothing counts only if this node has shown waiting
+  // transactions at other times.
   const isForgotten = lookups.some(({ node }) => node === send.node && log.nodesShowingPools.has(node))
   return as(fateByTime(history, send, readyAt, !isPooled && (isFinal || isForgotten || excuse === 'restart')))
 }
@@ -214,6 +227,7 @@ function fateByTime(history: RunHistory, send: OperationOf<'send'>, readyAt: num
   const wait = { from: Math.max(faultSpanOf(history).to, readyAt), to: unreadPart(history).readUntil }
   if (wait.to - Math.max(history.calm.from, send.end) >= (includedWithinMs ?? Infinity)) return 'overdue'
   const observedAt = (phases.find(({ phase }) => phase === 'observe')?.at ?? Infinity) + observeMs(experiment, testnet)
+  // A transaction is young if it has waited for only a few seconds, or for only a few blocks.
   const isYoung =
     wait.to - send.end < RESPONDS_WITHIN_MS ||
     (ended - send.end < INCLUDING_BLOCKS * testnet.blockIntervalMs &&

@@ -28,14 +28,18 @@ export function judgeImpliedExecutions(history: RunHistory, tally: AnswerTally):
   )
   for (const [{ sends, absences }, later] of findSuccessors(history)) {
     const [send] = sends
+    // If the transaction has a rival, its successor may follow that one instead.
     if (send?.spends === undefined || log.conflicts.has(send.spends)) continue
+    // The transaction is somewhere between `first`, the first unread block since its send, and `last`, the block of its
+    // successor. The node must owe both.
     const hole = holes[lastIndexUpTo(holes, ({ seenAt }) => seenAt, send.start - CLOCK_MS) + 1]
     const first = hole && tree.find(hole.hash)
     const last = tree.get(later.hash)
     if (!first || first.height > last.height) continue
     for (const [node, lookup] of absences ?? []) {
       if (!owesIndex(history, lookup, first) || !owesIndex(history, lookup, last)) continue
-      // Without its block, the miss looks like a known loss at the end of a process.
+      // A known bug may lose the newest part of the index at a restart. The transaction's block is unknown, so that
+      // cannot be ruled out.
       if (mayLoseIndex && timelineOf(history, node).processes.length > 1) continue
       const missed = `${node} found ${shortHash(lookup.id)} in no block ${moment(history, lookup.end)}`
       const text = `${missed}, although its block ${last.height} has a transaction that follows it`

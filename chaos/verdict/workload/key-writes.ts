@@ -49,16 +49,19 @@ export class KeyWrites {
   #heights: number[] | undefined
 
   /**
-   * Tells whether this is the last recorded value at some height of a range. Before its first write, a key has none.
+   * Tells whether the recorded writes gave the key this value at some height from `low` to `high`. Before its first
+   * write, a key has the value null.
    */
   wasLastWritten(value: string | null, low: number, high: number): boolean {
     if (this.movements.length > 0) return false
     if (this.values.size === 0) return value === null && this.#hasRefusedWrite
     this.#heights ??= Array.from(this.values.values(), ({ height }) => height).sort((a, b) => a - b)
+    // This is the height of the write that was in force at `low`. The value must be from that write or a later one.
     const heightAtLow = this.#heights[lastIndexUpTo(this.#heights, height => height, low)]
     const writtenAt = this.values.get(value)?.height ?? Infinity
     if (writtenAt <= high && writtenAt >= (heightAtLow ?? 0)) return true
-    // A write that no recorded block has may be in an unread one.
+    // Null is right if the first write came after `low`. That is certain only if the heights of all writes are known,
+    // because any other write may be in an unread block.
     return (
       value === null &&
       heightAtLow === undefined &&
@@ -78,7 +81,8 @@ export class KeyWrites {
 
   /** Tells whether a transaction that was sent by this time moved the amount above the settled height. */
   isUnsettled(at: number, settledHeight: number): boolean {
-    // The loser of a conflict is in no block, and must not leave a balance in doubt for ever.
+    // A transaction that is in no block, such as the loser of a conflict, has the height Infinity. It is left out,
+    // because it would keep the balance in doubt for ever.
     return this.movements.some(({ sentAt, height }) => sentAt <= at && height > settledHeight && height < Infinity)
   }
 
@@ -88,7 +92,8 @@ export class KeyWrites {
    * has no limit.
    */
   reachOf(at: number, settledHeight: number): { up: bigint; down: bigint | undefined } {
-    // A rollup adds fees beyond the signed limit, so each payment may cost as much again as the largest on the record.
+    // A rollup charges fees beyond the signed limit. To allow for them, each payment may also cost as much as the
+    // largest payment of this key.
     const largest = this.movements.map(({ size, feeLimit }) => (feeLimit === 0n ? 0n : size)).reduce(larger, 0n)
     let up = 0n
     let down: bigint | undefined = 0n
@@ -139,6 +144,7 @@ export function writesByKey(history: RunHistory, keys: ReadonlySet<string>): Rea
     const changes = send?.changes ?? executions.flatMap(({ result }) => result.changes ?? [])
     for (const change of changes) byKey.get(change.key)?.add(change, height, send)
     for (const [key, amounts] of amountsByKey(transaction, keys)) {
+      // A key that the transaction does not raise is its sender's, and so also pays the fee.
       const isPayer = amounts.some(amount => amount <= 0n)
       const signedFee = isPayer && send?.cost !== undefined ? BigInt(send.cost) : undefined
       const feeLimit = isPayer ? signedFee : 0n

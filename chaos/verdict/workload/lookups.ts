@@ -35,7 +35,10 @@ interface BlockAnswers {
   readonly misses: Lookup[]
 }
 
-/** The end of a process that had just got a block. */
+/**
+ * The end of a process that had just got a block, and so may not have written its index yet. `isClean` is true for a
+ * shutdown, and false for a crash or a kill.
+ */
 interface LastMoment {
   readonly at: number
   readonly isClean: boolean
@@ -50,7 +53,7 @@ export function checkLookups(history: RunHistory): CheckResult {
   const { lookup: single = [], lookups: batches = [] } = operationsByKind(history)
   const { testnet, workload } = history.record
   const hasIndex = testnet.indexDepth !== 0
-  // The other lookups only show what became of transactions that are in no block.
+  // Lookups of transactions that are in no block do not test the index. The finding `transactions` uses them.
   const isInBlock = ({ id, found }: Lookup) => found === 'block' || workloadOf(history).log.find(id)?.executions[0]
   if (batches.length === 0 && !single.some(isInBlock))
     return withoutQueries(history, 'lookup', hasIndex && workload?.queries.includes('lookup'))
@@ -112,6 +115,7 @@ export function checkLookups(history: RunHistory): CheckResult {
         const describe = () => notFound(history, last, block, count, ended)
         tally.wrong(last, `${found} ${ended?.at} ${foundAt > last.end}`, describe, count)
       }
+      // The node has missed a transaction, but was still within its time to index it. The run waits for another lookup.
       if (overdue.length === 0 && onChain.has(hash) && hasIndex && misses.some(({ end }) => end >= foundAt))
         tally.suspect(firstSinceFaults(history, misses), 'index', 2 * indexWithinMs(testnet))
     }
@@ -142,7 +146,10 @@ function unreviewedBlocks(history: RunHistory, byBlock: ReadonlyMap<ReadBlock, M
     : []
 }
 
-/** Returns the miss from which the wait for an index counts. Repeated questions must not keep a run going for ever. */
+/**
+ * Returns the miss from which the run waits for the index: the first one after the faults, or else the last one. If
+ * each repeated lookup began the wait again, the run would never end.
+ */
 const firstSinceFaults = ({ faults }: RunHistory, misses: readonly Lookup[]): Lookup =>
   misses.find(({ start }) => faults && start > faults.to) ?? required(misses.at(-1), 'the last miss')
 
@@ -168,11 +175,16 @@ function isMisplaced(history: RunHistory, lookup: Lookup, named: readonly TreeBl
   const { node, block: hash, height } = lookup
   const tree = blockTreeOf(history)
   const range = indexRangeOf(history, lookup)
+  // The node can only have been on a branch that reaches this height.
   const reaching = range.isCertain && !range.wasSlowed ? range.low : 0
   const isPossible = (block: TreeBlock): boolean => block.tip.height >= reaching && mayHaveHad(history, range, block)
+  // The answer may be right if the node can have been on that block between two samples.
   if (!history.full.includes(node) || named.some(isPossible)) return false
   const block = hash === undefined ? undefined : tree.find(hash)
+  // It names a known block by its hash. That is wrong if the block's results were read, and so can contradict it.
   if (block) return block.results !== undefined
+  // Otherwise only the height can be judged. It is wrong if the node cannot have been that high, or if all blocks that
+  // it can have had there were read.
   if (!range.isCertain || height === undefined) return false
   if (named.length > 0 && isAboveHeads(history, range, height)) return true
   if (range.mayHaveUnseen && height > reaching) return false
@@ -270,14 +282,16 @@ function findEndAfter(history: RunHistory, node: string, block: TreeBlock, since
   for (const [index, { answers, mayHaveLostData }] of processes.slice(1).entries()) {
     const before = required(processes[index]?.answers.at(-1), 'the last answer of a process of', node)
     const after = required(answers[0], 'the first answer of a process of', node)
-    // A wiped node may have synced and crashed without an answer in between.
+    // If the node was wiped, its last answer says nothing about the blocks that it synced next. It may have crashed
+    // again without an answer in between, so the head of the next process stands in.
     const newest = (mayHaveLostData ? after : before).chain.height
     if (after.at < since || height < newest - MAX_LAG_BLOCKS || height > after.chain.height + 1) continue
     const isBetween = (at: number): boolean => at >= Math.max(since, before.at - POLL_MS) && at <= after.at
     const exits = history.record.exits?.filter(exit => exit.node === node && isBetween(exit.at)) ?? []
     if (exits.length === 0 && !mayHaveLostData)
       return { at: stops.find(({ from }) => isBetween(from))?.from ?? before.at, isClean: false }
-    // The next process may have synced many blocks before its first answer.
+    // The next process may have synced many blocks before its first answer, so the block must also be older than the
+    // exit.
     for (const exit of exits.filter(({ at }) => madeAt <= at + SPELL_MS)) {
       if (isUnclean(exit)) return { at: exit.at, isClean: false }
       shutdown ??= { at: exit.at, isClean: true }

@@ -54,8 +54,8 @@ const mostTransferGas = oncePerHistory(history => {
 })
 
 /**
- * Returns whether a transaction may really have run out of gas. Most failures in an EVM use up all gas, even those of a
- * transfer that had plenty.
+ * Returns whether a transaction may really have run out of gas. Most failures in an EVM use up all gas, and so look
+ * like a lack of it. For a transfer that is believed only if it had no more gas than a transfer can need.
  */
 const mayLackGas = (history: RunHistory, send: Send, { isOutOfGas, gas = 0 }: RecordedExecution['result']): boolean =>
   isOutOfGas === true && (kindOf(send) === 'call' || gas <= mostTransferGas(history))
@@ -89,6 +89,7 @@ export function findNeedlessFailures(history: RunHistory): Violation[] {
   })
 }
 
+/** Returns `call` for the call of a contract, which is recognized by the events that it emits, or else `transfer`. */
 const kindOf = ({ events }: Send): string => (events?.length ? 'call' : 'transfer')
 
 /**

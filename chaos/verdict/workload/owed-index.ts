@@ -23,12 +23,14 @@ export function owesIndex(
   const { indexDepth = Infinity, prunes } = history.record.testnet
   const { floor, low, high, isCertain, wasSlowed } = headRangesOf(history)(node, start - withinMs, end)
   if (!isCertain || wasSlowed || !buildsOn(floor, block) || high - block.height >= indexDepth) return false
-  // A chain that executes blocks some heights later cannot index them before that.
+  // `low` is the oldest state that `readLag` allows the node to serve. A chain that executes its blocks some heights
+  // later cannot index them before that.
   if (block.height > low + 1) return false
   if (mayLackBlock(history, { node, end }, block.height)) return false
   if (!prunes) return true
   const { served, wipes } = holdingsOf(history)(node)
-  // Only a later answer shows that a node which prunes still had the block.
+  // A node that prunes may have dropped the block. It had not if it served this block or an older one after the query,
+  // without a wipe in between.
   const next = served[lastIndexUpTo(served, ({ start }) => start, end) + 1]
   return next !== undefined && next.height <= block.height && !wipes.some(at => at > end && at < next.start)
 }
@@ -64,8 +66,9 @@ const holdingsOf = oncePerHistory(history => {
 })
 
 /**
- * Returns which blocks a node must have had. `excused` lists the heights up to which a snapshot or damage excuses it.
- * `served` gives, for each time, the lowest block that it served from then until its next wipe.
+ * Returns what shows which blocks a node had. Each entry of `excused` says that from its time on, the node may lack the
+ * blocks up to its height, because of a snapshot or damaged files. `served` gives, for the time of each of its answers,
+ * the lowest block that it served from then until its next wipe.
  */
 function findHoldings(history: RunHistory, node: string) {
   const { record, events } = history

@@ -6,8 +6,9 @@ import type { RunHistory } from '../../history/history.ts'
 import { workloadOf } from '../../history/workload/workload.ts'
 
 /**
- * Returns how many keys the final chain has written, and how many of them a right read has covered. `shownUpTo` has for
- * each key the highest block whose state such a read had to show. Writes that were too late for any read do not count.
+ * Returns how many keys the final chain has written, and how many of them were read correctly after their first write.
+ * `shownUpTo` has for each key the highest block whose state a correct read had to show. Writes in the last seconds of
+ * the run do not count, because there was no time to read them.
  */
 export function countReadBack(history: RunHistory, shownUpTo: ReadonlyMap<string, number>) {
   const { log, chain } = workloadOf(history)

@@ -23,7 +23,7 @@ import { countReadBack } from './read-back.ts'
 import { AnswerTally, operationsByKind, withoutQueries } from './tally.ts'
 import { type Read, readLagText, staleRead, type Value, wrongRead } from './wrong-reads.ts'
 
-/** A `suspect` read differs from some state, which does not prove anything yet. */
+/** A `suspect` read looks wrong, but the record is too incomplete to prove that. */
 type Outcome = 'right' | 'wrong' | 'suspect' | 'cannotTell'
 
 /** The values that an unknown `BaseValue` can have, as far as reads have shown them. */
@@ -60,7 +60,8 @@ function judgeReads(history: RunHistory): CheckResult & { readonly oddAroundRest
   const isOwnUntested = tally.counts.right === 0 && all.some(isOwn)
   judge.judgeAll(reads.filter(read => !isOwn(read)))
   const limit = readLagText(history)
-  // Right events say nothing about the values of keys.
+  // The gap of the reads is taken before the events are counted, because right events must not make up for reads that
+  // could not be judged.
   const gaps = all.length > 0 ? [...tally.result('read', limit, all).gaps] : []
   if (isOwnUntested && tally.counts.right > 0)
     gaps.push({
@@ -81,6 +82,7 @@ function judgeReads(history: RunHistory): CheckResult & { readonly oddAroundRest
   const share = read < written && `Right reads of ${percentText(Math.min(0.99, read / written))} of the written keys`
   const passTitle = unchecked ? `${share || 'Right reads'} until the journal was full` : share
   const result = tally.result('read', limit, events)
+  // If nothing at all was right, the gap of the reads already says so.
   const hasEventGaps = all.length === 0 || tally.counts.right > 0
   const errors = [...judgeReadErrors(history, all), ...judgeEventErrors(history, events)]
   return {
@@ -98,7 +100,10 @@ const hasValue = (read: OperationOf<'read'>): read is Read => read.outcome === '
 /** Returns whether the read comes from the user's own workload. */
 const isOwn = ({ key }: OperationOf<'read'>): boolean => key.startsWith(OWN_KEY_PREFIX)
 
-/** Returns the lowest height with a transaction that the user's own workload may have had no time to report. */
+/**
+ * Returns the lowest of the last blocks that has a transaction without a recorded send. The user's own workload may
+ * have sent it, and ended before it could report that. Its reads from this height on cannot be judged.
+ */
 const unreportedFrom = oncePerHistory(history => {
   const { log } = workloadOf(history)
   const ownReads = required(operationsByKind(history).read, 'the list of reads').filter(isOwn)
@@ -159,7 +164,8 @@ class ReadJudge {
   }
 
   /**
-   * Counts a read in the tally by its outcome, unless its value was never written or is stale, which makes it wrong.
+   * Counts a read in the tally by its outcome. A suspect read is wrong if its value was never written, and any read is
+   * if it has missed an acknowledged write.
    */
   #countOutcome(read: Read, outcome: Outcome): void {
     const range = this.#rangeOf(read)
@@ -205,7 +211,10 @@ class ReadJudge {
     return base.value === undefined ? this.#learned.get(base)?.values : [this.#parse(key, base.value)]
   }
 
-  /** Compares a read with the states of a range. If it fits only one unknown base, later reads must agree with it. */
+  /**
+   * Compares a read with the states of a range, and learns from it. For example, a balance has an unknown base, the
+   * blocks have added 30, and the read shows 130. The base must then be 100, and later reads must agree with that.
+   */
   #compare(read: Read, range: HeadRange): Outcome {
     const seen = this.#parse(read.key, read.value)
     const fitting: [BaseValue, Value][] = []
@@ -218,6 +227,8 @@ class ReadJudge {
       else fitting.push([base, needed])
     }
     const [base] = fitting[0] ?? []
+    // The read can prove something only if the node's heads are known, it fits at most one base, and no write or block
+    // that the record lacks can explain it.
     const isConclusive = range.isCertain && fitting.every(([it]) => it === base) && !this.#mayBeUnrecorded(read, range)
     if (!base && !hasDiffered) return 'cannotTell'
     if (!base) return isConclusive ? 'wrong' : 'suspect'
@@ -232,6 +243,7 @@ class ReadJudge {
   /** Notes that only these values of an unknown base fit the read. */
   #narrowBase(read: Read, base: BaseValue, values: readonly Value[]): void {
     const learned = this.#learned.getOrInsert(base, { values: [], reads: [], isConfirmed: false })
+    // The new values are among the old ones, so the same number means that nothing was learned.
     if (learned.values.length === values.length) return
     learned.values = values
     learned.reads.push(read)
@@ -253,8 +265,10 @@ class ReadJudge {
     if (!range.mayHaveUnseen || height <= range.low) return false
     const tree = blockTreeOf(this.#history)
     const head = tree.find(required(workloadOf(this.#history).chain.at(-1), 'the head of the final chain').hash)
+    // Up to this height, the node was on the final chain throughout the read.
     const settled = Math.min(range.low, sharedBlock(range.floor, head)?.height ?? 0)
-    // Pending transfers and their fees can add up to many balances, so they count only where forks are likely.
+    // Pending transfers and their fees can explain almost any balance. So an unseen block excuses an amount only where
+    // forks are likely: in a lottery, or near a recorded fork.
     const isForking =
       this.#history.record.testnet.blocks === 'lottery' ||
       tree.between(range.low - DEEP_BLOCKS, range.high + DEEP_BLOCKS).some(({ blocks }) => blocks.length > 1)
@@ -285,7 +299,8 @@ class ReadJudge {
     if (value === null || values.has(value) || values.has(null) || values.size === 0 || movements.length > 0)
       return false
     if (end > this.#history.lastRoundAt - RESPONDS_WITHIN_MS || !this.#history.full.includes(node)) return false
-    // A key that had a value at the beginning may have had others before.
+    // A key that existed before the first recorded block may have had any value earlier. So an unknown base must have
+    // been read as null.
     const first = blockTreeOf(this.#history).blocks.find(({ results }) => results)
     const isOther = ({ base }: KeyState) =>
       base.value === undefined ? this.#valuesOf(key, base)?.[0] === null : base.value !== value
@@ -300,9 +315,11 @@ class ReadJudge {
     if (!write) return undefined
     this.hasTestedFreshness = true
     const low = required(write.height, 'the height of a write')
-    // The heights of the writes need no blocks, and also hold while the node's head is unknown.
+    // The read is stale if its value is from an older write, or if it found no value. That needs only the heights of
+    // the writes, so it also works while the node's head is unknown.
     const writtenAt = writes.values.get(read.value)?.height ?? (read.value === null ? -1 : Infinity)
     if (writtenAt < low && writes.movements.length === 0) return write
+    // Otherwise it is stale if it fits no state from the height of the write on.
     return low > range.low && this.#compare(read, { ...range, low }) === 'wrong' ? write : undefined
   }
 

@@ -25,7 +25,7 @@ export function checkResults(history: RunHistory): CheckResult {
   const filled = blocks.filter(({ transactions }) => transactions.length > 0)
   if (filled.length + violations.length === 0) return { answers: [] }
   const count = filled.filter(({ readings }) => readings.length > 1).length
-  // A converted record has one reading of each block, although its runner read no results.
+  // Without `fromHeight`, the runner did not read the results of blocks itself, so a second reading is not missing.
   if (count + violations.length === 0 && history.record.workload?.fromHeight === undefined) return { answers: [] }
   const gap = { reason: 'no block with transactions was read twice', fix: 'lengthen `heal.observe`' }
   const fitting = headers.blocks > 0 && plural(headers.blocks, 'block')
@@ -87,6 +87,7 @@ function resultText({ id, failure, receipt, changes, events }: RecordedExecution
 
 /** Returns a violation if two readings of a block have different results. */
 function findChange(history: RunHistory, { height, readings, transactions }: ReadBlock): Violation | undefined {
+  // A reading without `transactions` has the same results as the first.
   if (readings.every((reading, index) => index === 0 || !reading.transactions)) return undefined
   const expected = transactions.map(resultText)
   const textsOf = (reading: BlockReading): string[] => reading.transactions?.map(resultText) ?? expected
@@ -94,6 +95,7 @@ function findChange(history: RunHistory, { height, readings, transactions }: Rea
   const other = sides[1]?.[0]
   if (!other) return undefined
   const seen = textsOf(other)
+  // The added `undefined` finds the difference if the other reading only has more transactions.
   const place = [...expected, undefined].findIndex((text, index) => text !== seen[index])
   const { id } = required(transactions[place] ?? other.transactions?.[place], 'transaction', place)
   const ofSameNode = required(sides[0], 'the first side').find(({ node }) => node === other.node)

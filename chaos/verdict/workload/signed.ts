@@ -39,7 +39,7 @@ function findOtherAmount(send: Send, execution: Execution, showsFees: boolean): 
     if (!executed.has(key) && send.events?.length) continue
     const expected = signed.get(key) ?? 0n
     const seen = executed.get(key) ?? 0n
-    // The sender also pays the fee.
+    // A recipient must get exactly the signed amount. The sender may lose more, because it also pays the fee.
     const isRight = expected > 0n ? seen === expected : seen <= expected
     const mayBeTaxed = executed.has(key) && seen >= 0n && seen < expected
     if (isRight || (mayBeTaxed && !showsFees)) continue

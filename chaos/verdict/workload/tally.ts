@@ -80,8 +80,9 @@ export class AnswerTally {
   }
 
   /**
-   * Counts the queries that got an error. If the node has answered a repetition of the query, that answer is judged in
-   * its place. The error still counts if the process was healthy and had served the same request before.
+   * Counts the queries that got an error as answers that prove nothing. An error is left out if the node later answered
+   * the same query, because that answer is judged in its place. It counts all the same for a read of a past height, and
+   * if the process was healthy and had served that query before.
    */
   countErrors<Query extends OperationOf<'read' | 'lookup' | 'events'>>(
     queries: readonly Query[],

@@ -62,6 +62,8 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const byFate = Map.groupBy(missing, ({ fate }) => fate)
   const count = (fates: readonly Fate[]) => fates.reduce((sum, fate) => sum + (byFate.get(fate)?.length ?? 0), 0)
   const wasAnyFound = included > 0 || missing.some(({ transaction }) => transaction.executions.length > 0)
+  // Trellis has only guessed what transactions this application takes, and none has succeeded. Losses prove nothing
+  // then.
   const isUseless = record.testnet.guessesTransactions && sent > 0 && included === failed
   const losses = isUseless ? [] : [...judgeLosses(history, missing), ...failuresSinceFaults(history, counts)]
   const refusals = refusalsSinceHeal(history)
@@ -69,10 +71,11 @@ export function checkTransactions(history: RunHistory): CheckResult {
   const gap = answers.every(({ holds }) => holds) && (isUseless ? uselessTransactions : findGap(history, counts))
   if (gap) {
     const isOpen = count(undecided) > 0
-    // The workload replaces what a mempool has lost, and then gets through. Until then, all its accounts may
-    // be waiting.
+    // The workload's accounts may all be waiting behind transactions that a mempool has lost. It replaces those after a
+    // while, so the run goes on until one from after the faults has succeeded.
     const isJammed = count(replaced) > 0 && counts.lastSuccessSentAt < faults.to && !record.workload?.stopped
-    // For a pass, a limit of the user must be measured, and a load that the file asks for must have begun.
+    // The gap becomes a doubt if the user has set `heal.lostTransactions`, or if the Testnet asks for a load and no
+    // transaction was accepted.
     const isOwed = lostTransactions !== undefined || (sent === 0 && record.testnet.load.rate && record.workload?.rate)
     if (!isOwed && !isOpen) return { answers: [...answers, passes(gap.reason, isJammed)], gaps: [gap] }
     return { answers: [...answers, doubts('missing-data', gap.reason, isOpen)], limit }
@@ -138,7 +141,7 @@ function failuresSinceFaults(history: RunHistory, { failures, lastSuccessSentAt,
   const faults = faultSpanOf(history)
   const didWork = lastSuccessSentAt > -Infinity && failures.every(({ at }) => at > faults.from)
   const since = failures.filter(({ send }) => send.start >= faults.to)
-  // The user's own transactions may be meant to fail, so for them this is only a gap.
+  // Without a `rate`, all transactions are the user's own. Those may be meant to fail, so `findGap` reports them.
   if (!record.workload?.rate || !didWork || lastSuccessSentAt >= faults.to || since.length < REPEATS) return []
   const { at, reason } = required(since[0], 'the first failure after the faults')
   const { after } = timePhrasesOf(history)
@@ -171,7 +174,7 @@ function findGap(history: RunHistory, counts: Counts): Gap | undefined {
     return { reason: 'no transaction was included', fix: 'set `heal.lostTransactions` to excuse fewer' }
   if (included === failed) return { reason: `all transactions failed in their blocks${because(failure)}`, fix }
   const hasTried = rate || failures.some(({ send }) => send.start >= faultSpanOf(history).to)
-  // Without faults there is nothing that a workload could have stopped too early for.
+  // In a run without faults, a workload that has stopped early has missed nothing.
   const isComplete = stopped && history.windows.length === 0
   if (hasTried && !isComplete && lastSuccessSentAt < faultSpanOf(history).to) {
     const reason = `no transaction from ${timePhrasesOf(history).after} succeeded${because(stopped?.reason ?? (failure || whyUnsent))}`
@@ -209,7 +212,8 @@ function judgeGroup(history: RunHistory, group: FilledGroup<MissingTransaction>)
     const text = `${transactionName(history, send)} ${what}${others}`
     return { text, at: send.start, nodes: [send.node], operations }
   }
-  // The workload goes on between two stages, so some transactions always wait.
+  // The workload goes on between two stages of faults, so some transactions always wait. Only those from before the
+  // heal delay the next stage.
   const healedAt = healOf(history)?.at ?? Infinity
   if (fate === 'unclear') {
     const why = replacement ? 'it was replaced before it was overdue' : 'it may be in a block that was not read'
@@ -234,8 +238,8 @@ function judgeGroup(history: RunHistory, group: FilledGroup<MissingTransaction>)
     return missedLimit(history, miss, say(`${state} after ${span(to - from)} (\`heal.includedWithin\`)`))
   }
   const lastSentAt = required(group.at(-1), 'the last transaction of a group').send.start
-  // A transaction may have gone with its node, its only receiver or its block. The last one of the group has the fewest
-  // such excuses.
+  // An interruption may have lost the transaction with its node, with the only peer that got it, or with its block. It
+  // must explain the whole group, so it counts only if it came after the last send.
   const causes = {
     arose: { from: lastSentAt, to: lastRoundAt },
     premises: ['calm', 'chain'] as const,
@@ -246,7 +250,8 @@ function judgeGroup(history: RunHistory, group: FilledGroup<MissingTransaction>)
   const said = say(
     fate === 'lost' ? state : `${state}, ${span(to - faultSpanOf(history).to)} ${timePhrasesOf(history).after}`,
   )
-  // A node may bring back what it no longer shows, so the run goes on until enough of the losses are certain.
+  // A node may put a transaction that it no longer shows back into its mempool. So the run goes on until more losses
+  // are certain than `heal.lostTransactions` allows.
   const certain = group.filter(it => it.isSettled || ((it.replacement || it.isFinal) && lastRoundAt >= deadline))
   return fails('promise', { ...said, ...causes }, certain.length <= (record.experiment.heal.lostTransactions ?? 0))
 }
@@ -265,7 +270,8 @@ function lateInclusions(history: RunHistory): Answer[] {
     const missedMs = to - from - includedWithinMs
     return missedMs > 0 ? { transaction, send, height: block.height, miss: { from, to, missedMs } } : []
   })
-  // A transaction that had to wait for a replacement, of itself or of one before it, was kept waiting by its sender.
+  // A transaction whose predecessor was lost had to wait until its sender replaced that one. That is not the chain's
+  // delay, and the same goes for the transactions that follow it.
   const held = new Set<unknown>()
   for (const { transaction, send } of late) {
     const parent = send.follows === undefined ? undefined : log.find(send.follows)
@@ -295,7 +301,8 @@ function refusalsSinceHeal(history: RunHistory): { answers: Answer[]; remarks: s
       const { node, start, isReplacement } = send
       if (isAccepted(send) || (sends.length === 1 && executions.length > 0))
         tookAt.set(node, Math.max(start, tookAt.get(node) ?? start))
-      // A node rightly refuses what it already has, and a rival of that.
+      // A refusal does not count if some node has accepted the same transaction, or if it was meant to replace one. The
+      // node may rightly refuse a duplicate or a rival.
       else if (start >= observedAt && !isReplacement && !wasTaken) refusals.getOrInsert(node, []).push(send)
     }
   }

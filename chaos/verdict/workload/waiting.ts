@@ -70,14 +70,15 @@ const producedBlocks = oncePerHistory(({ blocks }) => {
 export function hadRoom(history: RunHistory, node: string, time: TimeSpan): boolean {
   const { chain } = workloadOf(history)
   const { emptyBlocks, blockIntervalMs, blocks: schedule } = history.record.testnet
-  // A chain without empty blocks shows its room by standing still.
+  // A chain without empty blocks stands still when it has nothing to include, so a long pause shows that it had room.
   const idleMs = time.to - Math.max(time.from, chain[indexAt(chain, time.to)]?.seenAt ?? Infinity)
   if (!emptyBlocks && idleMs >= INCLUDING_BLOCKS * blockIntervalMs) return true
   if (countBlocksIn(chain, time) < INCLUDING_BLOCKS || isDraining(history, time.to)) return false
   const { all, byMaker } = producedBlocks(history)
   const produced = byMaker.get(node) ?? []
   const mayBeValidator = validatorSetsIn(history, time).some(set => set.has(node))
-  // Where nothing is promised, a validator may leave all blocks to a leader.
+  // A validator that has turns must have made several blocks itself. It has none under a leader. If the schedule is
+  // unknown, it has turns only if it has made a block in this run.
   const hasTurns = schedule !== 'leader' && mayBeValidator && (schedule !== 'unknown' || produced.length > 0)
   return !hasTurns || countBlocksIn(all, time) === 0 || countBlocksIn(produced, time) >= REPEATS
 }
@@ -90,7 +91,8 @@ function hasProducedThrough(history: RunHistory, node: string, { from, to }: Tim
   const produced = producedBlocks(history).byMaker.get(node) ?? []
   const last = produced.slice(indexAt(produced, from) + 1, indexAt(produced, to) + 1).slice(-REPEATS)
   const kept = last.filter(({ hash }) => workloadOf(history).onChain.has(hashKey(hash)))
-  // A new leader may have passed its transactions on to the old one.
+  // Under a leader that proves nothing, because the node may have forwarded its transactions to an old leader before it
+  // took over.
   return kept.length === REPEATS && !mayHaveLeader(history.record.testnet)
 }
 
@@ -128,7 +130,8 @@ function partsWithin(calm: readonly TimeSpan[], wait: TimeSpan): TimeSpan[] {
 export function wasOverdue(history: RunHistory, node: string, wait: TimeSpan): boolean {
   const { testnet, experiment } = history.record
   return partsWithin(calmSpans(history, node), wait).some(time => {
-    // A transaction that has met a fault may have to be offered again.
+    // If this calm time began after the wait did, a fault came first. Nodes may then have to gossip the transaction
+    // again, so it gets all of `heal.within`.
     const leastMs = time.from > wait.from ? experiment.heal.withinMs : followsWithinMs(testnet)
     return time.to - time.from >= leastMs && hadRoom(history, node, time)
   })
@@ -146,7 +149,8 @@ const commonCalm = oncePerHistory(history => partsOutside(anyTrouble(history), {
 export function wasLongOverdue(history: RunHistory, node: string, wait: TimeSpan): boolean {
   const { testnet, experiment } = history.record
   const leastMs = Math.max(RETURNS_WITHIN_MS, experiment.heal.withinMs, 2 * INCLUDING_BLOCKS * testnet.blockIntervalMs)
-  // A node that makes no blocks depends on the others.
+  // A node that makes no blocks itself, or may follow a leader, depends on the others, so all nodes must have been
+  // calm.
   const isProducer = producedBlocks(history).byMaker.has(node) && !mayHaveLeader(testnet)
   const calm = partsWithin(isProducer ? calmSpans(history, node) : commonCalm(history), wait)
   return calm.some(time => time.to - time.from >= leastMs && hadRoom(history, node, time))
@@ -158,7 +162,7 @@ const fullPools = oncePerHistory(({ record, names }) => {
   const generated = followDrafts(record).flatMap(({ node, poolFullAt: at }) =>
     node !== undefined && at !== undefined ? { node, start: at, end: at } : [],
   )
-  // One node passes the filler on to all others, whose mempools are as large.
+  // Fillers are sent to one node, which passes them on to all others. So if its mempool is full, all count as full.
   const filled = unionOf(
     (record.fillings ?? []).flatMap(({ at, isPoolFull }) => (isPoolFull ? { from: at, to: at + SPELL_MS } : [])),
   )
@@ -187,10 +191,12 @@ const excusesAt = oncePerNode((history, name): [LossExcuse, TimeSpan[]][] => {
   const reorgs = atReceivers(history.events('reorg')).map(({ event: { at } }) => ({ from: at, to: at }))
   const relays = mayRelay(history, name)
   const isOnce = offersTransactionsOnce && experiment.heal.includedWithinMs === undefined
-  // No run demands that a mempool keeps a transaction for longer. A chain that drops one sooner says so
-  // in `losesTransactionsOn`.
+  // A jump of the time by an hour or more may expire transactions on any chain, because no run demands that a mempool
+  // keeps one for that long. A chain that drops them sooner lists `expiry` in `losesTransactionsOn`.
   const jumps = timeJumps.flatMap(({ at, byMs }) => (byMs >= LONGEST_OBSERVE_MS ? { from: at, to: at } : []))
   const poolsFull = () => (relays ? fullPools(history) : atReceivers(fullPools(history)))
+  // Some clients offer a transaction to their peers only once. A node that makes no blocks can lose it through a fault
+  // on any node. A validator can still include it itself, unless its own process ends.
   const withoutOffer = () => (relays ? anyTrouble(history) : ends)
   const all: [LossExcuse, readonly TimeSpan[]][] = [
     ['restart', causes.includes('restart') ? [...ends, ...forGood] : forGood],
@@ -210,7 +216,7 @@ export function mayStayFull(history: RunHistory, node: string): boolean {
   return mayRelay(history, node) && fullPools(history).some(full => full.node !== node)
 }
 
-/** Returns the excuses that were seen after the request began, and before the transaction was overdue. */
+/** Returns the excuses whose events occurred after the send began, and before the transaction was overdue. */
 export function lossExcuses(history: RunHistory, { node, start }: OperationOf<'send'>, readyAt: number): LossExcuse[] {
   return excusesAt(history, node).flatMap(([excuse, spans]) => {
     const next = spans[lastIndexUpTo(spans, ({ to }) => to, start) + 1]
