@@ -32,6 +32,8 @@ const isFixed = (compiled: CompiledFault): boolean =>
  */
 export function findDownTargets(fault: CompiledFault, all: readonly CompiledFault[]): DownTarget[] {
   if (!actsOnProcesses(fault.traits)) return []
+  // These faults can be in the way. One that this fault waits for has ended by then. Another kill leaves no process to
+  // act on. Another pause only hinders a second pause, because a frozen process can still be ended.
   const others = all.filter(
     other =>
       other !== fault &&
@@ -39,8 +41,11 @@ export function findDownTargets(fault: CompiledFault, all: readonly CompiledFaul
       (other.traits.process === 'kill' || fault.traits.process === 'pause'),
   )
   const outages = others.flatMap(other => plannedOutages([other]).map(outage => ({ ...outage, other })))
+  // `plannedOutages` knows only kills and pauses. Passing the fault as a kill gives the time `from` at which it hits
+  // each target, even if it is a restart.
   return plannedOutages([{ ...fault, traits: { ...fault.traits, process: 'kill' } }]).flatMap(({ node, from }) => {
-    // Of two faults at the same time, the first in the list acts first. A fault ends a moment later than planned.
+    // Look for an outage that has begun before `from` and is not over. If both begin at the same time, the fault that
+    // is first in the file acts first. The planned end counts as inside, because a fault ends a moment late.
     const outage = outages.find(
       each =>
         each.node === node && (each.from - from || all.indexOf(each.other) - all.indexOf(fault)) < 0 && from <= each.to,

@@ -17,6 +17,7 @@ import { durationOf } from './schema.ts'
 /** Returns a violation for each broken rule. `index` is the position of the fault in `spec.faults`. */
 export const brokenRules = (rules: readonly FaultRule[], index: number): RuleViolation[] =>
   rules.flatMap(([isBroken, field, message, fix]) => {
+    // For example, `partition.groups.0` becomes `['partition', 'groups', 0]`.
     const below = field.split('.').flatMap(name => (name === '' ? [] : /^\d+$/.test(name) ? Number(name) : name))
     return isBroken
       ? { path: ['spec', 'faults', index, ...below], atKey: typeof below.at(-1) === 'string', message, fix }

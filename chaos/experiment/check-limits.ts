@@ -51,6 +51,7 @@ export function checkLimits({ limits = [], faults = [] }: Limited): RuleViolatio
     for (const field of ['metric', 'dividedBy'] as const)
       if (namedMetrics({ limits }).indexOf(limit[field] ?? '') >= MAX_NAMED_METRICS)
         refuse(field, `the limits name more than ${MAX_NAMED_METRICS} metrics`, 'remove some')
+    // Two limits without `select` must not bound the same figure in the same phase.
     const first = limits.findIndex(
       other =>
         other.figure === figure &&
@@ -76,6 +77,7 @@ function checkBounds(limit: LimitSpec, path: Path): RuleViolation[] {
     if (!bounds.includes(name))
       return [{ path: at, atKey: true, message: `does not apply to \`${limit.figure}\``, fix: example }]
     if (name === 'is') return []
+    // A bound such as `1.5x` is a factor, relative to the figure's value before the faults.
     const factor = factorOf(limit[name])
     if (factor !== undefined && absoluteFigures.includes(limit.figure))
       return [{ path: at, message: `cannot be relative for \`${limit.figure}\``, fix: example }]

@@ -45,6 +45,7 @@ function stageRules(fault: FaultSpec, faults: readonly FaultSpec[], expect: stri
   ]
 }
 
+/** For each event that holds a client at a failpoint, these fields of `when` say where it is held. */
 const failpointFieldsOf: Partial<Record<TriggerEvent, string[]>> = {
   disk: ['call', 'file', 'hold', 'occurrence', 'during'],
   log: ['line', 'occurrence'],
@@ -91,6 +92,7 @@ function afterRules(fault: FaultSpec, faults: readonly FaultSpec[]): FaultRule[]
   const after = fault.when?.after
   if (after === undefined) return []
   const before = ({ when }: FaultSpec): FaultSpec | undefined => faults.find(({ name }) => name === when?.after)
+  // Follow `when.after` from fault to fault, until one waits for nothing or for a fault that is already in the chain.
   const chain = [fault]
   for (let next = before(fault); next && !chain.includes(next); next = before(next)) chain.push(next)
   const names = faults.filter(other => other !== fault).map(({ name }) => name)

@@ -126,6 +126,8 @@ function checkRun(
         fix: didYouMean(elsewhere, [testnet, ...others]) ?? `it has ${[testnet, ...others].join(', ')}`,
       })
     if (elsewhere) continue
+    // The checks of a fault come in three steps: its names, its rules, and its targets and times. A violation in one
+    // step skips the later ones, which would only report its consequences.
     const before = violations.length
     violations.push(...unknownIn(current.fault.select, [...path, 'select'], services))
     violations.push(...unknownIn(fault.when?.nodes ?? {}, [...path, 'when', 'nodes']))
@@ -205,6 +207,8 @@ function serviceFaultRules({ fault, traits, targets }: CompiledFault, nodes: rea
   const services = servicesNamedBy(fault, nodes)
   const [first] = services
   const { names = [], groups, roles, regions, pick } = select
+  // A partition can also name a service in its `groups`. If it still cuts links when the services are left out, it acts
+  // on nodes too.
   const amongNodes = select.names ? undefined : cut?.(action, [], nodes, seededRng('')).grudge
   const isMixed = names.some(name => !services.includes(name)) || amongNodes?.values().some(({ size }) => size > 0)
   const { uses } = required(
@@ -271,12 +275,16 @@ function buildClashes(all: readonly CompiledFault[]): RuleViolation[] {
       const { from, to } = plannedSpan(other)
       if (other === fault || node === undefined || to <= time.from || time.to <= from) return []
       const theirs = other.traits
+      // A permanent change lasts until the end of the run, so its span also overlaps with the faults that wait for it.
       const isLater = isLasting(fault) && comesAfter(other, fault, all)
-      // A pod returns to the build of its testnet when a `replace` ends, and not to that of an earlier fault.
+      // A second change of the build is allowed only if both are permanent, their order is known, and neither waits for
+      // a halt. After a temporary one, a pod would return to the testnet's build and not to that of the first change.
       const isSequence = isLater || (isLasting(fault) && comesAfter(fault, other, all))
       const replacesForGood = isSequence && isLasting(other) && !fault.fault.when?.halt && !other.fault.when?.halt
       const clashes =
+        // Two changes meet twice in these loops, so the violation goes to the later one.
         (theirs.process === 'replace' && (position > index || isLater) && !replacesForGood) ||
+        // The node would be frozen at the moment at which it gets the other build, or gets its own back.
         (theirs.process === 'pause' && !isLater && (from <= time.from || time.to < to)) ||
         // If the platform replaces a killed node, as Kubernetes does with a pod, the new one has the testnet's build.
         (theirs.process === 'kill' && theirs.ends === 'by-itself')

@@ -51,8 +51,8 @@ export const checkExperiment = (experiment: ChaosExperiment): RuleViolation[] =>
 ]
 
 /**
- * Matches a placeholder such as `{miner-0.api}`. Trellis replaces these in a client's command, but not in a step or a
- * check, which would then fail on a healthy chain.
+ * Matches a placeholder such as `{miner-0.api}`. Trellis replaces these in a client's command. In the command of a step
+ * (a `run` fault), a check or a workload it does not, so that command would fail even on a healthy chain.
  */
 const NODE_PLACEHOLDER = /^\{[a-z][a-z0-9-]*-\d+\.[a-z0-9.-]+\}$/
 
@@ -175,6 +175,7 @@ export function testnetOfRun(testnet: Testnet, { assignments }: Pick<MatrixRun, 
     const prefix = name === undefined ? TESTNET : `${TESTNET}${name}/`
     const varied = vary(testnetKind, original, values, prefix)
     if ('violations' in varied) {
+      // Report the violation at the value in the matrix that causes it, or else at the matrix as a whole.
       const placed = (violation: RuleViolation): RuleViolation =>
         violation.path[1] === 'variations'
           ? violation

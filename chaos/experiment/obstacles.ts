@@ -120,7 +120,11 @@ function refusalsOfFault(compiled: CompiledFault, run: IntendedRun): SiteRefusal
   }))
 }
 
-/** Returns, for each ability that the fault needs, the first lack among the involved nodes that rules the fault out. */
+/**
+ * Returns, for each ability that the fault needs, the first lack among the involved nodes that rules the fault out. A
+ * *lack* says why a node does not have an ability. With `beyondMs` it applies only to longer faults. For example, a pod
+ * can be frozen only until its liveness probe restarts it.
+ */
 function lacksOfTargets(needs: readonly Ability[], compiled: CompiledFault, run: IntendedRun): Lacks {
   const written = new Map(run.testnet.nodes.map(({ name, lacks }) => [name, lacks]))
   const found: Lacks = {}
@@ -143,8 +147,10 @@ function heldMs(compiled: CompiledFault, node: string, run: IntendedRun, gapMs =
     return plannedOutages(aimed).filter(outage => outage.node === node)
   }
   const [own] = outagesUnder([compiled])
-  // A fault that freezes and thaws a node by itself may leave no gap either.
+  // The fault has no planned outage at this node. Unless its targets come back immediately, its whole duration counts,
+  // because it might freeze the node again and again without a gap.
   if (!own) return compiled.traits.ends === 'by-itself' ? 0 : (compiled.fault.durationMs ?? Infinity)
+  // Move the start of the outage back over each earlier outage that ends less than `gapMs` before it.
   const latestFirst = outagesUnder(run.compiled).sort((a, b) => b.to - a.to)
   let since = own.from
   for (const { from, to } of latestFirst) if (from < since && to + gapMs > since) since = from
@@ -231,6 +237,8 @@ function impossibleDemands({ experiment, testnet, hasOwnWorkload, isScripted }: 
       `a limit asks for ${wanted} producers, but the testnet has ${plural(validatorCount, 'validator')}: lower it`,
     )
 
+  // A release that halts at a fixed height needs its upgrade as a first stage, and these three kinds of run cannot have
+  // an added stage.
   const haltHeight = fixedHaltOf(testnet)
   const withoutStages =
     (isScripted && 'a script') || (experiment.soakMs && 'a soak') || (experiment.expect && 'a network that stays apart')

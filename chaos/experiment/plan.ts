@@ -172,7 +172,7 @@ function describeRaisedHeal(experiment: Experiment, testnet: TestnetFacts): Pick
 function plannedFault(fault: CompiledFault, all: readonly CompiledFault[], testnet: TestnetFacts): PlannedFault {
   const { from, to } = plannedSpan(fault)
   const { name, action } = fault.fault
-  // At this time the fault is in force at all targets.
+  // The plan shows the sides in the middle of the fault, or right after its start if it has no end.
   const middle = Number.isFinite(to) ? (from + to) / 2 : from + 1
   const network = plannedConnectivity(testnet.nodes, onSameClock(fault, all)).at(middle)
   const overlapping = onSameClock(fault, all).filter(
@@ -215,6 +215,7 @@ function entriesPerWrittenFault(
     if (number > 1) return []
     const { pick } = fault.select
     const matching = pick === 'event-node' ? watchedNodes(fault, nodes) : matchingNodes(nodes, fault.select)
+    // Only a validator can be the next proposer, have the most weight, or sign. Any node can have another event.
     const candidates = matching.filter(
       node => node.validator || (pick === 'event-node' && fault.when?.event !== 'signed'),
     )
@@ -262,6 +263,7 @@ function clocksOf(all: readonly CompiledFault[]): ReadonlyMap<string, string> {
     clocks.getOrInsertComputed(fault.name, () => {
       const { after, height, boundary, event, halt } = fault.when ?? {}
       const before = after && byName.get(after.fault)
+      // Only the run shows when such a fault begins, even relative to the fault that it waits for.
       const hasOwnClock =
         event || boundary || halt || fault.select.pick === 'next-proposer' || (before && (height || hasOpenEnd(before)))
       if (hasOwnClock) return `fault ${fault.name}`
@@ -311,6 +313,8 @@ function startWarnings(compiled: CompiledFault, all: readonly CompiledFault[], t
     ({ traits, targets, isTentative }) =>
       endsProcess(traits) && (isTentative || targets.some(node => watched.includes(node))),
   )
+  // Such a failpoint is reached only after a start, so another fault of the stage must restart a watched node while
+  // this one is already waiting.
   if (fault.when.during === 'start' || fault.when.during === 'catch-up') {
     const isLater = ({ fault: other, traits, targets }: CompiledFault): boolean =>
       endsProcess(traits) &&
@@ -341,6 +345,7 @@ function tooShortWarnings(fault: CompiledFault, { blockIntervalMs }: TestnetFact
   // The supervisor reports a kill or a hold, however short it is.
   const isReported = fault.traits.process === 'kill' || faultTypeOf(fault.fault.action).keepsFailpoint
   if (durationMs === null || isMomentary(fault.traits) || isReported) return []
+  // The samples show a stopped node directly. Any other fault shows only in the blocks, so it must last for three.
   const blocks = stopsNodes(fault.traits) ? 0 : 3 * blockIntervalMs
   const least = Math.max(FEWEST_ROUNDS * SAMPLE_MS, blocks)
   if (durationMs >= least) return []
@@ -404,7 +409,10 @@ function lagWarnings(compiled: CompiledFault, experiment: Experiment): Warning[]
   return [{ fatal: false, fault: name, text }]
 }
 
-/** Warns of limits on finality that the sides cannot keep. */
+/**
+ * Warns if the experiment expects something of finality that the planned sides contradict, such as a stall while one
+ * side keeps the quorum. It also warns of a fault that is too short to show whether finality advances.
+ */
 function finalityWarnings(
   experiment: Experiment,
   faults: readonly PlannedFault[],
@@ -412,6 +420,8 @@ function finalityWarnings(
   testnet: TestnetFacts,
 ): Warning[] {
   const expected = (during: string) => findLimit(experiment, 'finality', during)?.is
+  // `wanted` is the limit for the time of all faults together. Below, `own` is the limit for a single fault, and
+  // `later` that for the recovery.
   const wanted = expected('faults')
   if (testnet.finality === 'none') return []
   const warnings: Warning[] = []
@@ -424,6 +434,7 @@ function finalityWarnings(
       const own = expected(writtenName(current.fault))
       if ((own ?? wanted) === 'stalls' && fault.sides.some(side => side.hasQuorum && !side.needsImpaired))
         warn('limit on finality: a side keeps the quorum, so it will continue to finalize', fault.name)
+      // A limit for all faults can still be kept if the quorum returns during another fault that outlasts this one.
       const isStalled = wanted === 'advances' && !faults.some(other => mayOutlast(other, fault) && quorum(other))
       if ((isStalled || own === 'advances') && !everHasQuorum(current, compiled, testnet))
         warn('limit on finality: nothing can be finalized, because no side has the quorum', fault.name)
@@ -493,8 +504,10 @@ function chanceWarnings(experiment: Experiment, faults: readonly PlannedFault[],
   ]
   return phases.flatMap(({ fault, during, ms }) => {
     const limit = findLimit(experiment, 'blockRate', during)
-    // Before the faults the rate is about 100%.
+    // The rate is a share of the usual rate. Before the faults it is about 100 %, so a factor counts as a share too.
     const least = limit?.atLeast ?? limit?.atLeastTimes ?? 0
+    // A lottery at the rate `least` makes no block in the time t with the probability exp(-least * t / interval). The
+    // judge fails a run only if that is below `FAILS_BELOW`, which takes 14 block intervals at 100 %.
     const neededMs = (-Math.log(FAILS_BELOW) * testnet.blockIntervalMs) / least
     if (least === 0 || ms > neededMs) return []
     const text = `the limit on blockRate cannot fail in ${span(ms)}, because chance explains even no block at all: choose more than ${span(neededMs)}`

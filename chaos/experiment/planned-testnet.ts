@@ -32,6 +32,8 @@ export function testnetDuring(
   const changes = all.filter(({ traits }) => traits.changesValidators)
   if (changes.length === 0) return testnet
   const upToCurrent = [current, ...all.filter(each => comesAfter(current, each, all))]
+  // A fault that waits for the event `validators-changed` does not name the change. Every change that is planned no
+  // later than that fault counts as done.
   const awaitingSet = upToCurrent.filter(({ fault }) => fault.when?.event === 'validators-changed')
   const isOver = (change: CompiledFault): boolean =>
     upToCurrent.includes(change) || awaitingSet.some(({ fault }) => change.fault.atMs <= fault.atMs)

@@ -15,7 +15,7 @@ import type { Experiment, ExperimentFault, Trigger } from '../model/values.ts'
 import { repetitionName, writtenName } from '../model/values.ts'
 import { type ChaosExperiment, durationOf, type FaultSpec, USUAL_HEAL_MS } from './schema.ts'
 
-/** A heal takes at least this long, because it needs two samples to show. */
+/** A heal takes at least this long, because the nodes must agree in two samples, which are 500 ms apart. */
 export const LEAST_HEAL_MS = 500
 
 export const healWithinMs = ({ heal }: Pick<ChaosExperiment['spec'], 'heal'>): number =>
@@ -78,6 +78,7 @@ function seenFrom(spec: ChaosExperiment['spec'], fault: ExperimentFault): Experi
     ...fault,
     elsewhere: testnet,
     action,
+    // A fault that hits all testnets, such as a jump of the time, selects all nodes here. Any other selects none.
     select: faultTypeOf(fault.action).inOtherTestnets ? {} : { names: [] },
     ...(fault.when && { when: { after, delayMs } }),
   }
@@ -99,6 +100,7 @@ function resolveFaults(all: readonly FaultSpec[]): ExperimentFault[] {
   const placed: ExperimentFault[] = []
   for (const specs of writtenStages(all)) {
     const own = withEarliestStarts(specs.flatMap(spec => repetitionsOf(spec, all)))
+    // This is the earliest start of the stage. The first stage, for which nothing is placed yet, does not use it.
     const atMs = LEAST_HEAL_MS + Math.max(...placed.map(fault => fault.atMs + (fault.durationMs ?? 0)))
     const stage = placed.length > 0 && { number: required(specs[0]?.stage, 'the number of a later stage'), atMs }
     placed.push(...own.map(fault => (stage ? { ...fault, stage, atMs: atMs + fault.atMs } : fault)))
@@ -158,6 +160,7 @@ function resolveFault(spec: FaultSpec, all: readonly FaultSpec[]): ExperimentFau
   const atMs = milliseconds(spec.at ?? '0s')
   const action = resolveAction(spec)
   const written = spec.when && resolveTrigger(spec.when, all)
+  // Some kinds wait for something by themselves, as an upgrade waits for the halt. Their `at` becomes a delay.
   const addedByModule = faultTypeOf(action).trigger?.adds
   const when = addedByModule ? { delayMs: atMs, ...written, ...addedByModule } : written
   return {

@@ -6,8 +6,9 @@ import { experimentSpecSchema } from './schema.ts'
 /** This annotation marks an experiment in a cluster as scripted, and holds its state as JSON. */
 export const SCRIPT_ANNOTATION = 'trellis.dev/script'
 /**
- * This annotation lets the script use privileged fields. The admission policy then checks everybody who writes either
- * annotation (ADR 31).
+ * This annotation lets the script use privileged fields, such as a command (privileges.ts). Once it is set, the
+ * cluster's admission policy demands the permissions for those fields of everybody who writes either annotation (ADR
+ * 31).
  */
 export const PRIVILEGED_SCRIPT_ANNOTATION = 'trellis.dev/privileged-script'
 

@@ -21,6 +21,7 @@ const ends = ['duration', ...timeLimits.map(({ kind }) => kind)].map(field => `h
 /** This CEL expression gives the longest time that such a fault lasts. */
 const length = `${timeLimits.map(({ kind, inCel }) => `has(self.${kind}) ? ${inCel} : `).join('')}self.duration`
 
+/** These CEL expressions say, one for each field that is immutable, that an update has left the field as it was. */
 const unchangedFields = Object.keys(experimentSpecSchema.shape)
   .filter(name => name !== 'abort' && name !== 'suspend')
   .map(name => `has(self.${name}) == has(oldSelf.${name}) && (!has(self.${name}) || self.${name} == oldSelf.${name})`)

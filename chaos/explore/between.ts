@@ -9,10 +9,14 @@ import type { TestnetFacts } from '../model/testnet-facts.ts'
 import { inStages, type WrittenFault } from './candidate.ts'
 
 /**
- * A fault lasts a number of block intervals in this range. The longer faults outlast the short timeouts of transfers.
+ * A fault lasts a number of block intervals in this range. The longer faults let a transfer between the chains expire,
+ * if it was sent with a short timeout.
  */
 const LASTS_BLOCKS = [4, 16] as const
-/** A fault begins after a number of block intervals in this range, so that it can meet each step of a relayer. */
+/**
+ * A fault begins after a number of block intervals in this range, so that it hits a relayer at varying steps of a
+ * transfer.
+ */
 const BEGINS_BLOCKS = [0, 4] as const
 const MAX_STAGES = 6
 
@@ -26,6 +30,7 @@ export function drawBetween(
 ): WrittenFault[] {
   const time = ([least, most]: readonly [number, number], leastMs = 0): string =>
     `${Math.max(leastMs, Math.round(chance.between(least, most) * blockIntervalMs))}ms`
+  // The link to each other testnet can be cut or delayed. Each service between them can be killed, paused or cut off.
   const forms = [
     ...[...new Set(uses.map(({ testnet }) => testnet))].flatMap(to => [
       { link: { to } },

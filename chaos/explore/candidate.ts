@@ -58,7 +58,10 @@ export function withFaults({ testnet, experiment }: Candidate, faults: readonly 
 
 export const stagesIn = ({ experiment }: Candidate): WrittenFault[][] => writtenStages(experiment.spec.faults)
 
-/** Returns the faults of these stages as one list. A fault whose name an earlier one has gets another number. */
+/**
+ * Returns the faults of these stages as one list, in which each has the number of its `stage`. If an earlier stage
+ * already has a fault of the same name, such as `kill-1`, the later one gets another number at the end of its name.
+ */
 export function inStages(stages: readonly (readonly WrittenFault[])[]): WrittenFault[] {
   const taken = new Set<string>()
   const unique = (name: string): string => {
@@ -104,7 +107,7 @@ export function withBegunStages<Run extends { readonly candidate: Candidate; rea
     : run
 }
 
-/** Gives a fault that would keep nodes down until the end of the run a duration, long enough to be noticed. */
+/** Returns the fault with a duration if it would otherwise keep nodes down until the end of the run. */
 export const withEnd = (fault: WrittenFault): WrittenFault =>
   stopsNodes(writtenTraits(fault)) ? { ...fault, duration: fault.duration ?? '10s' } : fault
 

@@ -16,12 +16,13 @@ export type MetPairs = Record<string, number>
 /** This many testnets are drawn for a run, and the one with the most new pairs is taken. */
 const CANDIDATES = 12
 /**
- * If this many testnets have no new pair, hardly any pair is left. The first is then taken, so the shares of the
- * variations decide.
+ * If the first testnets up to this number have no new pair, hardly any pair is left. The run then takes the very first,
+ * so that each variation occurs with its usual probability (`shares` in variations.ts).
  */
 const FUTILE_CANDIDATES = 3
 const MAX_PAIRS = 4_096
 
+/** Returns all pairs of the theme and the levels, such as `mixed + load: high` and `load: high + size: few`. */
 function pairsOf(theme: string, levels: Levels): string[] {
   const own = Object.entries(levels).map(([name, level]) => `${name}: ${level}`)
   const all = [theme, ...own.sort()]
@@ -36,6 +37,7 @@ export function withMostNewPairs<Drawn extends { readonly levels: Levels }>(
 ): Drawn {
   const scored = (number: number) => {
     const drawn = draw(number)
+    // A pair that this very run has noted still counts as new, so a run that is drawn again gets the same scores.
     return { drawn, gain: pairsOf(theme, drawn.levels).filter(pair => (met[pair] ?? run) >= run).length }
   }
   let best = scored(0)

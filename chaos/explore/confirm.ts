@@ -1,5 +1,6 @@
-// Decides whether a failure is a find. A failure with proof is one immediately, and so is a halt, even of a single node
-// or validator. Any other failure must happen again, and must not happen in a control run without the faults.
+// Decides whether a failure is a find. A failure with proof, such as a crash or a fork, is one immediately. So is a
+// halt, even of a single node or validator. Any other failure must happen again, and the testnet must be healthy
+// without the faults. A control run shows that, unless an earlier run has already passed on the same testnet.
 //
 // A *find* is a failure that the search reports. A *finding* is the result of one rule of the verdict. A *form* is a
 // variant of the failed experiment, such as its last stage alone.
@@ -49,8 +50,8 @@ export type Confirmation =
   | { readonly why: string; readonly failsAnyway: boolean }
 
 /**
- * Returns whether this run alone shows a bug. A halt counts, because the judge does not fail one that a late machine
- * explains.
+ * Returns whether this run alone shows a bug, so that it needs no repetition. A halt counts, because the judge has
+ * already ruled out an overloaded machine as its cause.
  */
 export const isCertain = ({ verdict, record }: Pick<TrialRun, 'verdict' | 'record'>, finding: string): boolean =>
   failedFindings(verdict).some(({ id, cause, at, nodes = [] }) => {
@@ -79,6 +80,7 @@ function isStuck(record: RunRecord, node: string): boolean {
   const history = historyOf(record)
   const { rounds, faults, lastRoundAt, stopped, finalChain } = history
   const answers = timelinesOf(history).get(node)?.answers ?? []
+  // This is the last time at which the node showed a new head. A head that the final chain contradicts is no progress.
   const movedAt = answers.findLast(
     ({ status: { head } }, at) =>
       head.hash !== answers[at - 1]?.status.head.hash && head.hash === (finalChain.get(head.height) ?? head.hash),
@@ -98,8 +100,9 @@ export function formsToTry({ check, isDeterministic }: SearchExecutor, candidate
   const last = lastStage(candidate)
   const { faults } = last.experiment.spec
   const dense = withStages(last, [...Array(DENSE_COPIES - 1).fill(faults.map(withEnd)), faults])
-  // A run ends at its first failure, so the copies cost nothing if one suffices. But nodes can stay down until the end
-  // only in the last copy.
+  // A run ends at its first failure, so the further copies cost no time if the first one fails, and `dense` is tried
+  // first. If a fault has no duration, all copies but the last must give it an end, which may hide the bug. The
+  // unchanged stage is then tried first.
   const forms = faults.every(({ duration }) => duration) ? [dense, candidate, last] : [last, dense, candidate]
   return forms.map(form => {
     const checked = form === candidate ? '' : check(form)
@@ -122,6 +125,7 @@ export async function confirm(
     if (executor.isDeterministic) return { run, fails: 1, of: 1 }
     const isClear = isCertain(run, finding) || executor.hasPassedOn?.(form.testnet)
     const doubt = isClear ? undefined : await doubtFromControl(executor, checkedOf(executor, run.candidate), finding)
+    // Count the earlier runs of this very form. Of those, only the first run of the candidate has failed.
     const before = [candidate, ...forms.slice(0, index)].filter(other => other === form).length
     return doubt ?? { run, fails: form === candidate ? 2 : 1, of: before + 1 }
   }

@@ -47,9 +47,16 @@ export interface CrashPoint extends Pick<CountedCall, 'during' | 'call' | 'file'
 }
 
 export const MAX_CRASH_POINTS = 512
-/** A call that was made in only one start or block may belong to the first one, or to a file with a random name. */
+/**
+ * A call becomes a point only if it came in at least this many *visits*, which are the starts, stops, catch-ups or
+ * blocks that had the call. A call that came once may never come again, as when it sets up a new database or writes to
+ * a file with a random name.
+ */
 const LEAST_VISITS = 2
-/** A file may be written several times for one block, as with a header and a body. */
+/**
+ * A file may be written several times for one block, as with a header and a body. At most this many of those calls get
+ * a point each.
+ */
 const MAX_OCCURRENCES = 3
 /** The search gives up on a point after this many `misses`, or this many `doubts`. */
 export const MAX_TRIES = 2
@@ -105,8 +112,9 @@ export const waitingPoints = (
   )
 
 /**
- * Returns the kind of crash for the point. Before a sync, a power loss takes the most. Before any other call, a kill
- * leaves the files half changed, which a power loss might undo.
+ * Returns the kind of crash that does the most harm at the point. Right before a sync, the most writes are unsynced, so
+ * a power loss drops the most. Before a write or a rename, a kill keeps the half-finished change on the disk, whereas a
+ * power loss might drop it and leave the files consistent.
  */
 export const crashFor = ({ call }: CrashPoint, mayLosePower: boolean, number: number) =>
   call === 'sync' && mayLosePower
@@ -127,6 +135,7 @@ export function failpointOf(point: CrashPoint, names: string[], testnet: Testnet
 
 /** Returns a stage that crashes the node at the point. */
 export function crashAt(point: CrashPoint, node: string, mayLosePower: boolean, testnet: TestnetFacts): WrittenFault[] {
+  // A node reaches a point of its start or its catch-up only after it was down, so a plain kill comes first.
   const downMs = { start: DOWN_MS, 'catch-up': BEHIND_BLOCKS * testnet.blockIntervalMs, run: 0, stop: 0 }[point.during]
   const select = { names: [node] }
   const when = failpointOf(point, [node], testnet, downMs)
@@ -160,7 +169,8 @@ function pointsIn(history: RunHistory, node: string, calls: readonly CountedCall
     'node',
     node,
   )
-  // The node may have been down, and the chain may be older than the run.
+  // Count the blocks that the node has taken one by one. The height of the chain would be too much, because the node
+  // may have been down, and the chain may be older than the run.
   const followed = history.events('block').flatMap(it => (it.node === node && !isSynced(it.event) ? it.event.hash : []))
   const blocks = Math.max(1, new Set(followed).size)
   const restarts = timelinesOf(history).get(node)?.processes.slice(1) ?? []
@@ -168,8 +178,11 @@ function pointsIn(history: RunHistory, node: string, calls: readonly CountedCall
   const mostVisits = Math.max(...calls.map(({ visits }) => visits))
   return calls.flatMap(({ count, visits, during, call, file }) => {
     if (visits < LEAST_VISITS) return []
+    // This is how often the call comes for each block, or in each visit. For example, 1.1 calls a block count as one,
+    // 1.2 as two, and 0.1 as none.
     const times = during === 'run' ? Math.ceil(count / blocks - RARE_BELOW_SHARE) : Math.floor(count / visits)
-    // A name that is only a number must not match the other files of its folder.
+    // The counted patterns have `*` in place of numbers, so `db/000012` is `db/*`. That would match every file of the
+    // folder, so it becomes `db/*[0-9]*`.
     const point = {
       group,
       during,
@@ -180,15 +193,16 @@ function pointsIn(history: RunHistory, node: string, calls: readonly CountedCall
       doubts: 0,
       ...(weight === 0 && { isOfFollower: true as const }),
     }
-    // One compaction makes as many calls as dozens of blocks.
+    // The average can mislead: one compaction makes as many calls as dozens of blocks. So a call is also rare if it
+    // came in only a few visits.
     if (times < 1 || (during === 'run' && visits < RARE_BELOW_SHARE * mostVisits))
       return { ...point, occurrence: 1, isRare: true }
     const before = Array.from(
       { length: Math.min(times, MAX_OCCURRENCES) },
       (_, index): CrashPoint => ({ ...point, occurrence: index + 1 }),
     )
-    // A rename also gets points after the call. The next call is mostly one of many writes to a log, and no occurrence
-    // of those would find that moment.
+    // The moment after a call is usually the point before the next call. After a rename, that next call is mostly one
+    // of many writes to a log, and no fixed `occurrence` would pick it. So a rename also gets points after the call.
     const after = during === 'run' && call === 'rename' ? before : []
     return [...before, ...after.map((each): CrashPoint => ({ ...each, hold: 'after' }))]
   })
@@ -204,10 +218,12 @@ export function noteCrashPoints(points: CrashPoint[], history: RunHistory, verdi
   const known = new Set(points.map(keyOf))
   const shown = (record.diskCalls ?? []).flatMap(({ node, calls }) => pointsIn(history, node, calls))
   points.push(...shown.filter(point => !known.has(keyOf(point))).slice(0, MAX_CRASH_POINTS - points.length))
+  // A point was tried if the node came to it (`cause`), or if the fault waited for it in vain (`failure`).
   const tried = (record.starts ?? []).flatMap(({ fault: name, cause, failure }) => {
     const current = required(compiled.get(name), 'compiled fault', name)
     const point = pointOf(points, current, record.testnet)
-    // After another fault, the failpoint may never have been armed, or the nodes may have needed its time to recover.
+    // A vain wait does not count against the point if the fault had to wait for another one first. Its failpoint may
+    // then never have been armed, or the nodes may have spent the whole wait on their recovery.
     const isMissed = failure && !current.fault.when?.after
     if (!point || !(cause || isMissed)) return []
     const isHit = effectsOf(history).some(({ window, holds }) => holds && window.record.fault === name)
@@ -216,7 +232,8 @@ export function noteCrashPoints(points: CrashPoint[], history: RunHistory, verdi
   })
   const hit = verdict.result === 'failed' ? tried.filter(({ isHit }) => isHit) : []
   const isAlone = tried.length === 1 && new Set(history.windows.flatMap(({ compiled }) => compiled.targets)).size === 1
-  // What one crash has left behind may show only at the next start.
+  // The last two crashes of a failed run may be its cause, because the damage of one crash may show only at the start
+  // after the next. The point is known to be the cause only if the run has tried no other and hit no other node.
   for (const { point } of hit.slice(-2))
     if (isAlone) point.outcome = 'failed'
     else point.isSuspect = true

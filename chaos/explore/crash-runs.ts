@@ -74,8 +74,8 @@ const during = (
           ...silence.action(),
         }))
       : crashesFor(terms)
-    // The first hit comes while the nodes recover from the fault before. The second comes at a new height, mostly to
-    // its proposer.
+    // Each point is hit twice. The first hit comes while the nodes still recover from the previous fault. The second
+    // comes at a new height, and mostly hits its proposer, which tends to reach the point first.
     const repeat = { times: 2, every: tenthsText(choose.blocks(POINT_BLOCKS)) }
     const hits = atPoints(
       { ...terms, group },
@@ -92,10 +92,16 @@ const alone: CrashForm = {
     crashAt(pointAt(points, 0), choose.chance.pick(group), mayLosePower, choose.space.testnet),
 }
 
-/** All nodes crash together, so no peer has a later step that could repair this one. */
+/**
+ * All nodes crash when the first one reaches the point. No peer is then further ahead and could supply what it lost.
+ */
 const together: CrashForm = { takes: [1, 'commits'], draw: terms => atPoints(terms, crashesFor(terms)) }
 
-/** One node stores a block and stays away. The others crash before they store it, and must not decide on another. */
+/**
+ * All nodes but one crash at the point, before they have stored a block. That one node runs for `HEAD_START_MS` longer,
+ * stores the block, and is then killed for a long time. The others come back without it, and must not decide on another
+ * block at that height.
+ */
 const ahead: CrashForm = {
   takes: [1, 'commits'],
   draw({ points, group, mayLosePower, choose }) {
@@ -122,7 +128,8 @@ const ahead: CrashForm = {
 
 /**
  * Successive runs take turns between these lists of forms. A run has as many `stages` as its time allows, and then the
- * `closing` ones. The points of a running node come first, because they decide what it has promised to its peers.
+ * `closing` ones. The first run is mostly about the points of a running validator, because those writes store what it
+ * has signed and committed.
  */
 const RUNS: readonly Record<'stages' | 'closing', readonly CrashForm[]>[] = [
   {
@@ -157,6 +164,7 @@ interface RunTerms {
  */
 export function crashRun(all: readonly CrashPoint[], { run, turn, unfinished, kinds, chance }: RunTerms) {
   const waiting = shuffled(waitingPoints(all, unfinished, run), chance.rng).sort((a, b) => a.occurrence - b.occurrence)
+  // The undecided points come first, and all others follow.
   const order = [...new Set([...waiting, ...shuffled(all, chance.rng)])]
   const steps = order.filter(({ during, isRare, isOfFollower }) => during === 'run' && !isRare && !isOfFollower)
   const once = steps.filter(
@@ -176,8 +184,10 @@ export function crashRun(all: readonly CrashPoint[], { run, turn, unfinished, ki
     const pool = pools[from].length > 0 ? pools[from] : form === alone ? steps : []
     if (pool.length === 0 || form.kinds?.some(kind => !kinds.includes(kind))) return []
     const ofGroup = pool.filter(({ group }) => group === pointAt(pool, 0).group)
-    // A point that comes again may find the node at another step of a round.
+    // If the pool has too few points, some are used again. That is no waste, because a second crash at a point may find
+    // the node at another step of its consensus round.
     const points = Array.from({ length: count }, (_, index) => pointAt(ofGroup, index % ofGroup.length))
+    // Move these points to the end of the pool, so that the next form takes others.
     for (const point of points) pool.push(...pool.splice(pool.indexOf(point), 1))
     return (choose, attempt) => {
       // A variation may have split the group, or left it out.

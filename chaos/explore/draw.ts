@@ -62,10 +62,11 @@ const seriesActions = {
 } as const
 const MAX_SERIES = 16
 /**
- * A stage that repeats one fault lasts this many block intervals. A longer one would lengthen the time limit of every
- * heal.
+ * A stage that repeats one fault lasts about this many block intervals. The time limit of every heal in a run grows
+ * with its longest stage, so a longer one would delay the detection of each failure.
  */
 const REPEATED_BLOCKS = 26
+/** In this share of such stages, each repetition lasts longer than the drawn duration. */
 const LONG_REPEAT_SHARE = 0.5
 /**
  * Of the series that hit one node at a time, this share stays with the same node. That node falls behind, and is hit
@@ -104,6 +105,7 @@ export function drawFaults(
   const chance = new Chance(`${seed}/${number}/${attempt}`)
   const last =
     attempt < DEALT_ATTEMPTS ? required(dealt[number % deck.length], 'the variant of stage', number) : chance.pick(deck)
+  // The other faults of the stage come from a random half of the kinds, the *swarm*.
   const swarmKinds = kinds.filter(kind => kind === last.kind || chance.is(0.5))
   const swarm = deckOf(swarmKinds)
   const chosen = [last]
@@ -113,7 +115,8 @@ export function drawFaults(
   const faults = placed.map(({ fault }) => fault)
   if (!space.isBrief) return faults
   const choose = new FaultChoices(chance, space)
-  // The other faults nearly always take a sole validator, so it would hardly ever get a series beside them.
+  // A series hits only nodes that the other faults leave running. On a testnet with one validator there is hardly ever
+  // such a node, so half of the stages without one have only the series instead.
   const alone = nodesLeftBy(placed, choose).length === 0 && chance.is(0.5) ? drawSeries([], swarmKinds, choose) : []
   return alone.length > 0 ? alone : [...faults, ...drawSeries(placed, swarmKinds, choose)]
 }
@@ -145,7 +148,8 @@ function drawSeries(others: readonly Placed[], kinds: readonly SearchKind[], cho
   const count = chance.is(0.6) ? 1 : chance.whole(1, names.length)
   // A pause matters only if it outlasts a timeout.
   const downMs = kind === 'pause' ? choose.duration(3, 4) : choose.duration(0, 3) / 2
-  // In a quick series the chain stands still, and in a slow one the crashes meet its commits.
+  // If one node of several is hit, the chain goes on, so the hits may follow each other quickly. Otherwise the chain
+  // may stop at each hit. It then needs two block intervals or more in between, or no hit would meet a commit.
   const isOneOfMany = count === 1 && choose.present.length > 1
   const everyMs = downMs + choose.blocks(isOneOfMany ? chance.logarithmic(0.5, 2.5) : chance.between(2, 3.5))
   const stageMs = Math.max(
@@ -201,7 +205,8 @@ export function drawRepeated(
   const everyMs = onceMs + choose.blocks(chance.between(1.2, 2.2))
   const times = Math.max(2, Math.min(MAX_SERIES, Math.round(choose.blocks(REPEATED_BLOCKS) / everyMs)))
   const repeat = { times, every: tenthsText(everyMs), targets: 'same' } as const
-  // Without a new block in between, a crash could cure what the one before has done.
+  // Each crash waits until the victim has finalized a new block. Otherwise the next restart could repair a node that
+  // the previous crash has left stuck, and the bug would go unnoticed.
   const when = endsProcess(writtenTraits(action)) && atEffect('finalized', [victim], choose)
   return [
     {
@@ -259,6 +264,7 @@ function schedule(chosen: readonly Variant[], space: SearchSpace, chance: Chance
     // Only the last fault may stay until the end of the run.
     const fits = ({ durationMs }: FaultDraft): boolean => durationMs !== undefined || index === chosen.length - 1
     if (!fits(draft)) continue
+    // A first fault with a fixed number of `times` begins with the stage (see `FaultDraft.times`).
     const start = draft.times && !latest ? { ms: 0 } : drawStart(writtenTraits(draft.action), latest, choose, !meets)
     add(kind, draft, start, !meets && draft.times === undefined)
     const after = required(faults.at(-1), 'the fault that was just added').fault.name
@@ -302,8 +308,11 @@ function afterEnd(before: Placed | undefined, gapMs: number): Moment {
 function drawStart(traits: FaultTraits, before: Placed | undefined, choose: FaultChoices, mayWait: boolean): Start {
   const { chance } = choose
   const { overlapShare, longestGap, eventWithin } = paceOf(choose.space)
+  // A fault that must not overlap with others keeps a distance from them. If the previous one was such a kill, as a
+  // wipe is, the next fault may follow it closely, and hit the node while it recovers.
   if (traits.standsAlone || (before?.traits.standsAlone && before.traits.process !== 'kill'))
     return afterEnd(before, choose.blocks(chance.between(4, 8)))
+  // The fault begins in one of three ways: during the previous one, a short time after it, or at an event.
   if (before?.span && !before.traits.standsAlone && chance.is(overlapShare))
     return { after: before.span.from.after, ms: before.span.from.ms + chance.between(0.1, 1) * before.span.ms }
   if (!mayWait || chance.is(before ? 0.65 : 0.8))
@@ -331,6 +340,7 @@ const promisedEvents = ({ testnet: { blocks, finality } }: SearchSpace): Trigger
 /** Returns the events that the targets of the fault are likely to have after it. */
 function recoveryEvents({ traits, nodes, fault }: Placed, { space, present }: FaultChoices): TriggerEvent[] {
   const isLong = milliseconds(fault.duration ?? '0s') >= 10 * space.testnet.blockIntervalMs
+  // A node has to sync only if the chain went on without it. That takes a long fault on less than a third of the nodes.
   const isFew = nodes !== undefined && nodes.length < present.length / 3
   if (traits.process === 'kill')
     return traits.loses === 'chain' || (isLong && isFew) ? ['restarted', 'syncing'] : ['restarted']
@@ -352,8 +362,10 @@ function place(
   const { after, event, withinMs } = start
   const ms = Math.round(start.ms / 100) * 100
   const isAll = nodes === undefined || nodes.length === testnet.nodes.length
+  // With a stagger, the last target gets the fault this much later than the first.
   const turnsMs = (traits.staggerMs ?? 0) * ((nodes?.length ?? 1) - 1)
   const times = durationMs && !event && turnsMs === 0 && flaps ? chance.whole(2, 5) : givenTimes
+  // Unless the faults are brief anyway, a repeated one gets shorter: four repetitions last half as long each.
   const onceMs = durationMs && (isBrief ? durationMs : Math.max(SHORTEST_MS, durationMs / Math.sqrt(times)))
   const [shortestPauseMs, longestPauseMs] = paceOf(space).pauseMs
   const everyMs = (onceMs ?? 0) + chance.between(shortestPauseMs, longestPauseMs)

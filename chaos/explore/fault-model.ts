@@ -44,10 +44,12 @@ export function whyBeyondFaultModel(
     const absent = findJailedTarget(stages.slice(0, index + 1), testnet)
     if (absent)
       return `${absent} may be in jail by then, and the chain need not change a validator that is not in its set`
-    // A jailing alone leaves a sound set. But each faulty validator is then a larger share of it.
+    // A chain that only jails validators still has a working set, so jailings count only in a stage that also makes
+    // validators faulty. Those then have a larger share of the weight that is left.
     const hasFaulty = testnet.validators === 'changing' && stage.some(fault => makesFaulty(fault, testnet))
     const jailed = hasFaulty ? mayBeJailed(stages.slice(0, index + 1), testnet) : new Set<string>()
-    // Only the run shows whether a fault meets the validators before a change of its stage, or those after it.
+    // If the stage changes the validators, its other faults may hit the set before or after each change. The chain must
+    // survive them with the set before, with each change alone, and with all changes.
     const changes = stage.filter(({ traits }) => traits.changesValidators)
     const after = testnetAfter(before, changes)
     const sets =
@@ -99,7 +101,9 @@ function whyStageIsBeyond(
     testnet.finality !== 'none' &&
     hasValidator(selected, testnet)
   const { isMajority } = testnet.quorum
-  // Where a majority is the quorum, the others keep all that was final while a validator without its data catches up.
+  // A twin signs twice, and so may a validator that has lost its data, so the faulty weight must be small enough for
+  // safety. A chain whose quorum is a majority, as with Raft, is exempt: its other nodes keep all that was final while
+  // the validator catches up.
   if (!isMajority && faults.some(fault => fault.twinNodes || forgets(fault)) && !isSafeWith(faulty, testnet))
     return `a third of the weight or more could sign twice${testnet.finality === 'reported' ? '; a chain without final blocks can say `promises.finality: none`' : ''}`
   for (const compiled of faults) {
@@ -116,7 +120,10 @@ function whyStageIsBeyond(
   return whyNotStoppedForGood(faults.filter(disturbsForGood), testnet, storage)
 }
 
-/** Returns why a node of a testnet with snapshots or pruning might not get what it needs to catch up. */
+/**
+ * Returns why a node of a testnet with snapshots or pruning might not get what it needs to catch up. The *keepers* are
+ * the nodes that have all old blocks.
+ */
 function whyBlocksMayLack(
   faults: readonly CompiledFault[],
   testnet: TestnetFacts,
@@ -146,8 +153,9 @@ function whyNotSpared(faulty: ReadonlySet<string>, faults: readonly CompiledFaul
 }
 
 /**
- * Returns whether a few nodes lose their data and are cut off together, nothing else happens, and they promise to wait
- * for the others.
+ * Returns whether the stage has exactly two faults: some nodes lose their data, and the same nodes are cut off
+ * together. Such nodes might begin a new chain among themselves. But a client with `waitTogether` promises to wait for
+ * the others first, so it must survive this if the nodes are few, and the cut ends within half of that wait.
  */
 function isLossBehindCut(
   faults: readonly CompiledFault[],

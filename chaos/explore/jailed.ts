@@ -1,5 +1,6 @@
-// Works out which validators a chain with a signing window may jail under the planned faults. They stay out of the set
-// in all later stages.
+// Works out which validators a chain may jail under the planned faults. A chain with a *signing window* counts the
+// blocks that each validator has missed recently, and removes one that has missed too many. That validator stays out of
+// the set in all later stages.
 
 import { downtimeRuleOf } from '../model/calendar/windows.ts'
 import { canSpare } from '../model/chain/quorum.ts'
@@ -16,6 +17,7 @@ const RECOVERY_BLOCKS = 4
 export function mayBeJailed(stages: readonly (readonly CompiledFault[])[], testnet: TestnetFacts): Set<string> {
   const rule = downtimeRuleOf(testnet)
   if (!rule) return new Set()
+  // A request to change the validator set keeps no node away, unless it also stops the node's process.
   const blocksAway = (name: string, faults: readonly CompiledFault[]): number =>
     faults
       .filter(({ selected, traits }) => selected.has(name) && (!traits.changesValidators || traits.process))
@@ -35,7 +37,7 @@ export function findJailedTarget(
   const targets = (stages.at(-1) ?? []).flatMap(({ traits: { changesValidators }, targets }) =>
     changesValidators?.change === 'leave' || changesValidators?.change === 'weight' ? targets : [],
   )
-  // A chain that has no quorum makes no block that a validator could miss.
+  // A fault that takes away the quorum does not count, because the chain then makes no blocks that could be missed.
   const earlier = stages.slice(0, -1).map(stage => stage.filter(({ selected }) => canSpare(selected, testnet)))
   const jailed = mayBeJailed(earlier, testnet)
   return targets.find(name => jailed.has(name))

@@ -26,6 +26,8 @@ export function placeOfRun(run: number, themes: readonly LifeThemeName[], hasOrd
   if (themes.length === 0 || (run === 0 && hasOrdinary)) return { number: run }
   if (!hasOrdinary) return lifeRun(run)
   if (run <= themes.length) return lifeRun(run - 1)
+  // From here on the runs come in rounds of `between` ordinary runs and one run of the next theme. With two themes A
+  // and B, the whole order is: 0, A, B, then 1, 2, 3, A, then 4, 5, 6, B, and so on.
   const between = Math.max(1, Math.floor(ORDINARY_RUNS / themes.length))
   const later = run - themes.length - 1
   const rounds = Math.floor(later / (between + 1))
@@ -36,7 +38,10 @@ export function placeOfRun(run: number, themes: readonly LifeThemeName[], hasOrd
 /** Transactions and functions each get one in this many runs. */
 const EVERY = 3
 
-/** Gives the theme every third run from the `first` on. `others` places the rest, which it counts without those. */
+/**
+ * Gives the theme every third run from the `first` on. `others` places the remaining runs, and gets their numbers as if
+ * the theme's runs did not exist.
+ */
 export function interleaved(
   theme: 'transactions' | 'functions',
   first: number,
@@ -50,8 +55,8 @@ export function interleaved(
 }
 
 /**
- * Works like `placeOfRun` for a chain with generated transactions. They get the very first run, because most outages
- * have needed a transaction.
+ * Works like `placeOfRun` for a chain with generated transactions. They get the very first run, because most outages of
+ * real chains were set off by a transaction.
  */
 export function placeAmongTransactions(
   run: number,

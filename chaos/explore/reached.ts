@@ -62,6 +62,8 @@ const states: Readonly<Record<string, NotableState>> = {
     canHave: ({ finality }) => isFinalByVotes(finality),
     isIn: ({ events, faults, checkpointBlocks, record }) => {
       if (!faults) return false
+      // Finality advances when the first node reports a height as final. Look for a long gap between two such times
+      // during the faults.
       const firsts = Map.groupBy(events('finalized'), ({ event }) => event.height).values()
       const advances = [...firsts].map(reports => Math.min(...reports.map(({ event }) => event.at)))
       const times = [faults.from, ...advances.filter(at => at > faults.from && at < faults.to), faults.to].sort(
@@ -196,7 +198,8 @@ function noteGaps(state: SearchState, history: RunHistory, { findings, gaps = []
   }
   for (const { id, passed } of findings) {
     const byKind = state.tested[id] ?? {}
-    // A finding that has passed says nothing about a fault that had no effect.
+    // A rule counts as tested under a kind of fault only if it has passed and the fault took effect. A rule that has
+    // not passed, and so has a gap, is noted as untested under each kind that should have tested it.
     for (const { compiled } of effectsOf(history).flatMap(({ holds, window }) => (holds || !passed ? window : [])))
       if (isTestedBy(id, [compiled.traits])) byKind[searchKindOf(compiled)] ||= passed === true
     state.tested[id] = byKind

@@ -31,17 +31,21 @@ const MAX_DISTURBED = 3
 /** At most this many unconfirmed failures get a folder. Further ones are only counted as runs. */
 const MAX_UNCONFIRMED = 20
 /**
- * Only shrinking shows whether two failures of one finding are the same. While this many wait for that, a further one
- * counts as the same.
+ * Only shrinking shows whether two failures of one finding are the same bug. At most this many of them wait to be
+ * confirmed or shrunk, and any further one is assumed to be a duplicate.
  */
 const MAX_UNSHRUNK = 3
 /** At most this many finds with one symptom are kept, each with other faults. */
 const MAX_ALIKE = 12
+/** This is the default of `SearchPlan.furtherShare`. */
 const FURTHER_SHARE = 1 / 3
 /** The search keeps time in reserve for this many consecutive runs, to repeat the result of shrinking. */
 const RESERVED_RUNS = 2
 
-/** After this many refused steps a long list seems to need its length, and the search goes on while it is shrunk. */
+/**
+ * While a find has a long list, drawing stops and all time goes to shrinking it (`isUrgent`). After this many
+ * simplifications that did not fail, the list seems to need its length, and drawing goes on.
+ */
 const MAX_URGENT_REFUSALS = 40
 
 /** The state remembers this many testnets on which a run has passed. A failure on one of them needs no control run. */
@@ -148,6 +152,8 @@ export async function search(
     state.unfinished = state.unfinished.filter(other => other !== number)
     listener.onChange()
   }
+  // Each turn starts a *step*, which is the next piece of work on a failure, or else a drawn run if a job is free. Only
+  // one step goes on at a time. If neither is possible, the search ends or waits for a change.
   while (errors.length === 0) {
     if (state.finds.some(isUrgent)) {
       drawing.abort()
@@ -155,6 +161,7 @@ export async function search(
     }
     const find = nextFind(state, executor.hasTimeFor(RESERVED_RUNS))
     const step = running.steps === 0 ? nextStep(state, find, furtherFor(find), listener) : undefined
+    // While a step goes on, its share of the jobs stays reserved, even between two of its runs.
     const taken = running.drawn + Math.max(running.further, running.steps > 0 ? furtherJobs() : 0)
     if (step) counted('steps', step).catch(() => {})
     else if (mayDraw() && taken < executor.jobs())
@@ -188,7 +195,8 @@ function noteDrawn(
   const { candidate, verdict, record, tookMs } = run
   state.drawnMs += tookMs
   if (drawn.isReduced) state.reducedRuns++
-  // When an awaited event does not come, the faults behind it in its stage do not begin.
+  // A run counts for its theme only if all its stages and at least half of its faults began. It need not have all,
+  // because when an awaited event does not come, the faults behind it in its stage do not begin.
   const hasMostFaults = 2 * (record?.windows.length ?? 0) >= drawn.faults.length
   const isWhole = hasMostFaults && stagesIn(candidate).length === stagesIn(drawn.candidate).length
   const history = record && historyOf(record)
@@ -219,14 +227,15 @@ function isWorthConfirming(state: SearchState, failure: UnconfirmedFailure): boo
 }
 
 /**
- * Returns whether the failure is the find again. Unless both quote an error, the failure's last stage must have all
- * kinds of faults that the find needs.
+ * Returns whether the failure is the find again. They must have the same symptom, and if that includes an error of the
+ * client, this is enough. Otherwise the failure must also have all kinds of faults of some form in which the find has
+ * failed.
  */
 function explains(find: Confirmed, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
   if (!isSameSymptom(failure, find)) return false
   if (errorWords(find).size > 0) return true
   if (suspectsOtherTypes(failure, find)) return false
-  // A find that needs several stages is not in the last one alone.
+  // For a find with one stage, only the failure's last stage is compared, because the failure showed there.
   const kinds = (stagesIn(find.candidate).length > 1 ? kindsOf : kindsOfLastStage)(
     checkedOf(executor, failure.candidate),
   )
@@ -242,8 +251,9 @@ function suspectsOtherTypes({ candidate, verdict }: UnconfirmedFailure, find: Co
 }
 
 /**
- * Returns whether a find explains the failure, and counts it there. A failure that is like a rare find counts as new,
- * because it may repeat better.
+ * Returns whether a find explains the failure, and counts it there. A *rare* find, which has not failed again, explains
+ * nothing, because the new failure may be easier to repeat. If too many finds have the same symptom already, the
+ * failure counts for one of them in any case.
  */
 function isKnown(state: SearchState, failure: UnconfirmedFailure, executor: SearchExecutor): boolean {
   const alike = state.finds.filter(find => isSameSymptom(failure, find))
@@ -329,7 +339,8 @@ function nextStep(
   if (state.toConfirm.length > 0) return confirmNext(state, executor, listener)
   if (!find) return undefined
   if (find.isRepeatable === undefined) {
-    // A rare find takes the form of a related one that repeats, which is then a duplicate.
+    // This find may lie in the folder of one that never failed again. If this one repeats and has the same finding, the
+    // rare one takes over its form, and this one is then dropped as a duplicate.
     const rare = state.finds.find(({ name, isRepeatable }) => name === find.parent && isRepeatable === false)
     const adopted = async (): Promise<TrialRun | undefined> => {
       const run = await tryAgain(executor, find)

@@ -62,15 +62,15 @@ async function trySteps(
   steps: readonly RunnableStep[],
 ): Promise<TrialRun | undefined> {
   const tries = steps.map(step => ({ step, size: draftsIn(step.candidate).length, cancel: new AbortController() }))
-  // Tries on one node are not cancelled once they have begun. Many run together, so each costs little more, and its
-  // failure shows more drafts that can go.
+  // A try on a testnet of one node is not cancelled once it has begun. It is cheap, and if several of them fail, only
+  // the drafts that they have in common can be needed (`commonDrafts`).
   const spared = new Set<RunnableStep>()
   const runs = await Promise.all(
     tries.map(async ({ step, size, cancel }, index) => {
       const onStart = step.isOnOneNode ? () => void spared.add(step) : undefined
       const run = await attempt(executor, find, step, { cancel: cancel.signal, onStart })
-      // A run that passes takes longest, and a list has many steps. So a failure cancels all tries except the earlier
-      // and shorter ones.
+      // Only a find with a list has `clues`. It has many steps, and a run that passes takes longest. So a failure
+      // cancels the other tries, except those that come earlier and also have fewer drafts.
       const needless = run && find.clues ? tries.filter((other, at) => at > index || other.size >= size) : []
       for (const other of needless) if (!spared.has(other.step)) other.cancel.abort()
       return run ?? (cancel.signal.aborted ? 'cancelled' : 'refused')
@@ -86,9 +86,9 @@ async function trySteps(
   const [shortest] = failures.toSorted((a, b) => a.size - b.size)
   if (!shortest) return undefined
   const { run, step } = shortest
-  // A real run may have failed by chance, and a smaller testnet may fail without any fault.
-  // The many steps of a list of transactions would take twice as long, so one run suffices there if it alone shows
-  // a bug.
+  // The failure is confirmed first, because a real run may have failed by chance, and a smaller testnet may fail
+  // without any fault. For a list of transactions, with its many steps, that would double the time. So one run is
+  // enough there if it alone shows a bug.
   const needsOneRun = find.clues && failuresOf(run.verdict).some(id => isCertain(run, id))
   const outcome =
     executor.isDeterministic || needsOneRun
@@ -115,7 +115,7 @@ export function adoptForm(
   find: Confirmed,
   { run: failed, fails, of }: Pick<Confirmed, 'fails' | 'of'> & { readonly run: TrialRun },
 ): TrialRun {
-  // The drafts that a long list has after the failure are dropped without a try.
+  // The drafts that a long list sends after the failure cannot be its cause, so they are dropped without a try.
   const run = hasLongList(failed.candidate) ? asRecorded(executor, failed) : failed
   formsOf(find)?.had.push(digestOf(find.candidate))
   if (fails < of) noteFlaky(find)
@@ -149,7 +149,8 @@ function noteFlaky(find: Confirmed): void {
  */
 function* guesses(checked: CheckedCandidate, find: Confirmed): Generator<Simplification> {
   if (!isDisagreement(find) && errorWords(find).size === 0) yield* withoutLists(checked)
-  // Without the words of an error, another failure of a single node could easily take the place of this one.
+  // The guesses on a single node are the cheapest. They need an error by which to recognize the bug, because a single
+  // node may well fail the same finding for another reason.
   if (errorWords(find).size > 0) yield* guessedLists(checked, find.clues, true)
   if (checked.testnet.nodes.length > 1 || errorWords(find).size === 0) yield* guessedLists(checked, find.clues, false)
   if (!isDisagreement(find)) yield* withoutLists(checked)
@@ -160,7 +161,7 @@ function* allSteps(executor: SearchExecutor, find: Confirmed): Generator<Simplif
   const checked = checkedOf(executor, find.candidate)
   yield* commonList(checked, find.commonDrafts)
   yield* guesses(checked, find)
-  // Only a disagreement shows that a block with its suspects is needed.
+  // The suspects guide the bisection only after a disagreement, where they are the drafts of the disputed block.
   const suspects = isDisagreement(find) ? (find.clues?.suspects ?? []) : []
   yield* shorterLists(checked, suspects, find.refusedListSteps, new Set(find.clues?.failed))
   yield* withoutLists(checked)
@@ -192,7 +193,8 @@ async function attempt(
   { candidate, isOfTime, tries: least = 1 }: Simplification,
   terms: RunTerms,
 ) {
-  // A shorter time that fails only with luck would make the find worse.
+  // A step that only changes a time gets one try. If it fails only in some runs, the find would be harder to repeat and
+  // no simpler. Other steps get more tries if the find itself has not always failed.
   const realTries = find.isFlaky ? FLAKY_TRIES : Math.max(least, find.fails < find.of ? 2 : 1)
   const usualTries = executor.isDeterministic ? SEEDS : realTries
   const tries = isOfTime ? 1 : usualTries
@@ -211,6 +213,7 @@ async function attempt(
 /** Returns the candidate for one more run, in which chance decides anew. */
 function withNewChance(executor: SearchExecutor, candidate: Candidate, suffix: string): Candidate {
   if (!executor.isDeterministic) return candidate
+  // The suffix replaces an earlier one, so the seed `abc/3.1` becomes `abc/3.2` and does not grow.
   const checked = executor.check(
     withSeed(candidate, `${`${candidate.testnet.spec.seed}`.replace(/\/[\d.]+$/, '')}/${suffix}`),
   )

@@ -41,7 +41,10 @@ export interface Simplification {
   readonly tries?: number
 }
 
-/** With fewer validators, another failure easily takes the place of the one that is shrunk. */
+/**
+ * Shrinking keeps at least this many validators. A smaller testnet could easily fail the same finding for another
+ * reason, and shrinking would then follow the wrong bug.
+ */
 const FEWEST_VALIDATORS = 3
 /** This many targets of a fault are tried alone, and as many are left out one by one. */
 const MAX_SINGLES = 3
@@ -85,6 +88,7 @@ export function* simplifications(checked: CheckedCandidate): Generator<Simplific
 
 /**
  * Returns single items, the halves, and the list without one item (Zeller and Hildebrandt, "Delta Debugging", 2002).
+ * Only the first `most` items are left out in turn. As many are tried alone, but at most five.
  */
 function smallerLists(items: readonly string[], most: number): string[][] {
   const half = Math.ceil(items.length / 2)
@@ -184,6 +188,7 @@ const named = (names: Iterable<string>): Pick<WrittenFault, 'select'> => ({ sele
 function* fewerTargets(fault: WrittenFault, compiled: CompiledFault): Generator<Change> {
   if (compiled.isTentative) return
   const targets = faultTypeOf(compiled.fault.action).search?.shrinkableTargets?.(compiled) ?? [...compiled.selected]
+  // If the seed chooses the targets, one more step writes out their names.
   const pickedBySeed = fault.select?.count === undefined ? [] : [[...compiled.selected]]
   for (const names of [...smallerLists(targets, MAX_SINGLES), ...pickedBySeed])
     yield [`only ${names}`, { ...fault, ...named(names) }]
@@ -251,6 +256,7 @@ function* smallerTestnets(
   if (spec.load)
     yield withSpec('no load', { ...without(spec, 'load'), groups: spec.groups.filter(({ role }) => role !== 'load') })
   const { differences = [] } = testnetFor(testnet, [candidate.experiment]).spec.chaos ?? {}
+  // `differences` are settings in which Trellis makes the nodes differ. Try none, and of several also each alone.
   for (const kept of differences.length > 1 ? [[], ...differences.map(kind => [kind])] : differences.map(() => []))
     yield withSpec(`nodes that differ in [${kept}]`, { ...spec, chaos: { ...spec.chaos, differences: kept } })
   for (const [index, group] of spec.groups.entries()) {
@@ -265,6 +271,7 @@ function* smallerTestnets(
         ...spec,
         groups: spec.groups.with(index, without(group, 'overrides')),
       })
+    // The group keeps the nodes that the experiment names. Try the smallest size, the size halfway to it, and one less.
     const fewest = Math.max(used.length, count - spare)
     for (const left of new Set([fewest, Math.ceil((fewest + count) / 2), count - 1])) {
       if (left < fewest || left >= count) continue
@@ -272,7 +279,8 @@ function* smallerTestnets(
         left === 0
           ? spec.groups.toSpliced(index, 1)
           : spec.groups.with(index, { ...group, count: left, ...overridesBelow(left) })
-      // Named nodes with a number that no longer exists take that of an unnamed one.
+      // A named node whose number no longer exists takes that of an unnamed one. If three nodes become two, a fault on
+      // `miner-2` may move to `miner-0`.
       const free = names.slice(0, left).filter(node => !used.includes(node))
       const moved = used.filter(node => names.indexOf(node) >= left)
       const renamed = moved.reduce((json, node, turn) => json.replaceAll(`"${node}"`, `"${free[turn]}"`), text)

@@ -19,8 +19,8 @@ export interface StageSituation {
   /** Present if the situation stops its nodes, so that no short fault can hit them. */
   readonly stops?: 'meanwhile' | 'for-good'
   /**
-   * Each short fault waits for this event. At a fixed time it might come before the situation has had its effect, cure
-   * a node, or hit one that is still starting.
+   * Each short fault waits for this event. At a fixed time it might come before the situation has had its effect, hit a
+   * node that is still starting, or restart a node that is stuck and so hide that bug.
    */
   readonly effect: Effect
 }
@@ -130,7 +130,10 @@ export const shortCrashes = {
   powerLossOfAll: { ...crashOfAll, kind: 'powerLoss', action: () => ({ powerLoss: {} }) },
 } as const satisfies Record<string, Series>
 
-/** These end no process. They get their own stages, because a restart would cure what they leave behind. */
+/**
+ * These end no process. They get stages without crashes, because a restart would repair a node that one of them has
+ * left stuck.
+ */
 export const shortSilences = {
   pauses: { ...silence, kind: 'pause', action: () => ({ pause: {} }), times: 3 },
   cut: { ...silence, kind: 'partition', action: () => isolation, times: 1 },
@@ -138,7 +141,10 @@ export const shortSilences = {
   longCut: { ...silence, kind: 'partition', action: () => isolation, lasts: 7, every: 10, times: 1 },
   /** One validator gets the messages of rounds that the others have left, and they get its own late. */
   lag: { ...silence, kind: 'latency', action: unevenDelay(0.8, 1.1), lasts: 11, every: 12, times: 1 },
-  /** The end of each repetition is a step back in time. All hit the same node, because only one clock may be wrong. */
+  /**
+   * The clock is ahead, so it steps back when each repetition ends. All repetitions hit the same node, because a chain
+   * need not survive wrong clocks on many validators.
+   */
   clockSteps: {
     ...silence,
     kind: 'clock',
@@ -191,6 +197,7 @@ export function drawStrain({ situation, series }: Strain, choose: FaultChoices, 
   const validators = running.flatMap(({ name, weight }) => (weight > 0 ? name : []))
   const text = (blocks: number): string => tenthsText(choose.blocks(blocks))
   const faults: WrittenFault[] = []
+  // This adds up the block intervals that the series take, which is how long the situation must last.
   let blocks = EFFECT_BLOCKS
   for (const { kind, action, targets, lasts, every, times } of shuffled(series, chance.rng)) {
     if (attempt >= WHOLE_ATTEMPTS && chance.is(0.3)) continue

@@ -86,9 +86,9 @@ export interface SearchState {
     differentFaults: number
     pairs: string[]
     readonly themes: Partial<Record<ThemeName, number>>
-    /** This is absent until a run has crossed a boundary. */
+    /** This counts the crossings of each boundary of the calendar. It is absent until a run has crossed one. */
     boundaries?: Record<string, number>
-    /** This is absent until a run has generated transactions. */
+    /** This says for each type of generated transaction whether one has succeeded. It is absent until a run has any. */
     transactionTypes?: Record<string, boolean>
     restarts: number
     blocks: number
@@ -182,12 +182,13 @@ export const newSearch = (seed: string): SearchState => ({
   unconfirmed: [],
 })
 
-/** Further reasons are counted, but not listed. */
+/** The state keeps this many different reasons of inconclusive runs. A run with a further reason is only counted. */
 const MAX_REASONS = 64
 
 /**
- * Counts the result of a drawn run. `effective` is the number of its faults that took effect. A fault without effect
- * has tested nothing, but casts no doubt on the others. `theme` is absent if the run left out stages.
+ * Counts the result of a drawn run. `effective` is the number of its faults that took effect. A run that is
+ * inconclusive only because some faults had no effect counts as passed, provided that at least one had. `theme` is
+ * absent if the run left out stages or most of its faults.
  */
 export function countRun(state: SearchState, verdict: Verdict, effective: number, theme?: ThemeName): void {
   const doubt = verdict.findings.find(({ id, passed }) => passed === null && id !== 'effect')

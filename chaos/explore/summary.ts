@@ -186,6 +186,7 @@ function whyNotAllPoints(state: SearchState, groups: readonly string[], survived
     return `no run has shown a crash point of ${listed(unknown)}; the clients must write, sync or rename files in their data folders`
   const open = reachable(state).flatMap(point => (point.outcome === 'survived' ? [] : crashPointText(point)))
   if (open.length > 0) return `${survived}; not tested: ${listed(open, 3)}; \`--resume\` continues the search`
+  // All points that could be reached were survived. That is too little if more than half of all never came.
   return crashPoints.length > 2 * points.known ? survived : undefined
 }
 
@@ -210,6 +211,7 @@ function conclude(
   const points = crashPointsOf(state)
   const untried = kinds.filter(kind => !state.injected.includes(kind) && !(kind in state.notDrawn))
   const missing = themes.filter(theme => !tried.themes[theme]).map(theme => `"${theme}"`)
+  // This is the first goal that the search has not met yet, as the end of the sentence "a pass needs".
   const lack =
     (tried.differentFaults < leastFaults && `${leastFaults} different ones, not ${tried.differentFaults}`) ||
     (untried.length > 0 && `a try of ${listed(untried)}`) ||
@@ -226,7 +228,8 @@ function conclude(
       reason: `${plural(finds.length, 'distinct failure')} in ${runs}: ${listed(finds.map(({ name }) => name))}`,
     }
   const blocking = gaps.filter(({ status }) => status === 'blocking')
-  // Other runs with the same kinds of faults make up for a gap.
+  // A *gap* is a rule that a run did not test. It prevents a pass only while some kind of fault has no other run that
+  // tested the rule. Otherwise the reason merely mentions it.
   const open = blocking.find(({ id }) => Object.values(tested[id] ?? {}).includes(false))
   const closed = blocking.map(gap => `; ${plural(gap.runs, 'run')} did not test \`${gap.id}\``).join('')
   const why =

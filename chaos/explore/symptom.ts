@@ -30,8 +30,8 @@ export const proofOf = ({ finding, verdict }: Symptom): Finding | undefined =>
   verdict.findings.find(({ id, cause }) => id === finding && cause === 'proof')
 
 /**
- * Nodes that execute a block in different ways fail one of several findings, depending on what the runner happens to
- * see first.
+ * Returns whether the failure is that nodes executed a block in different ways. That can fail any of several findings,
+ * depending on what the runner happens to see first, so the id of the finding does not tell.
  */
 export const isDisagreement = ({ finding, verdict }: Symptom): boolean =>
   verdict.findings.some(({ id, disputedBlock }) => id === finding && disputedBlock !== undefined)
@@ -47,7 +47,7 @@ export function failsLike({ verdict }: Pick<TrialRun, 'verdict'>, symptom: Sympt
   const ownWords = errorWords(own)
   const otherWords = errorWords(symptom)
   const [fewer, more] = ownWords.size <= otherWords.size ? [ownWords, otherWords] : [otherWords, ownWords]
-  // A caller may have added words to the error.
+  // The same error may be wrapped in more words in one run, as in `failed to start: X`, so a subset is enough.
   return fewer.size === 0 ? more.size === 0 : fewer.isSubsetOf(more)
 }
 
@@ -78,9 +78,10 @@ export function isRelated(failure: Symptom, earlier: Symptom): boolean {
  * no error.
  */
 export function errorWords(symptom: Symptom): Set<string> {
-  // The error then only says that the node has noticed the disagreement.
+  // After a disagreement, a client's error only says that the node has noticed it, and nothing about the cause.
   if (isDisagreement(symptom)) return new Set()
   const { value = '', evidence = [] } = proofOf(symptom) ?? {}
+  // The text of a crash quotes the last line after the exit code or the signal, and that of an alarm after a colon.
   const quoted = { crash: /(?:code \d+|SIG[A-Z]+): (.*)/, alarms: /: (.*)/ }[symptom.finding]?.exec(value)?.[1] ?? ''
   if (symptom.finding !== 'alarms' && !ERROR_MARK.test(quoted)) return new Set()
   const words =

@@ -59,15 +59,19 @@ export interface ThemeTerms {
 const RESTARTING: readonly SearchKind[] = ['kill', 'powerLoss', 'restart', 'wipe', 'damage', 'disk']
 /** These kinds get their own run first, in this order. The others follow. */
 const REPEATED_FIRST: readonly SearchKind[] = ['pause', 'clock', 'kill', 'powerLoss', 'partition', 'latency', 'restart']
-/** In this many stages, one node is cut off again and again while the chain grows old. */
+/** The theme `old chain` has this many stages in which one node is hit again and again while the chain grows. */
 const WEAR_STAGES = 6
 /**
- * A run with one kind has this many stages. Each has about five faults, or ten that only end a process for a moment.
+ * A run of the theme `one kind` has this many stages, each of which repeats the fault about five times. A kind that
+ * ends processes is over sooner and fits about ten times into a stage, so it gets fewer stages.
  */
 const REPEATED_STAGES = { usual: 5, restarts: 3 }
 /** In this share of the stages that repeat a fault, it hits only its victim. */
 const ALONE_SHARE = 0.75
-/** A real mixed run has this many stages, at first and at most. A longer run would delay the results of the others. */
+/**
+ * The first real mixed run has `first` stages, and each later one two more, up to `most`. A longer run would delay the
+ * results of the others.
+ */
 const MIXED_STAGES = { first: 6, most: 24 }
 /** This many simulated mixed runs take the place of one real one. */
 const SIMULATED_MIXED = 8
@@ -76,9 +80,12 @@ const SIMULATED_MIXED = 8
  * time limit of every heal in its run, and a failure is known only when that limit has passed.
  */
 const LONG_FAULTS = { everyRun: 2, share: 0.2 }
-/** This share of the mixed runs ends with a bare quorum. */
+/** This share of the mixed runs ends with a *bare quorum*: all validators that the quorum can do without stay down. */
 const BARE_QUORUM_SHARE = 0.6
-/** A form that is refused this often does not suit the testnet, and a milder one takes its place. */
+/**
+ * The search draws a stage again while the chain need not survive it. After this many attempts, the strong form of a
+ * fault is taken not to suit the testnet, and a milder one takes its place.
+ */
 export const STRONG_ATTEMPTS = 4
 /**
  * Before each stage of an old chain comes a calm time, in block intervals. It doubles with each such run, from `first`
@@ -90,7 +97,10 @@ const CALM_BLOCKS = { first: 8, most: 256 }
 const PAST_TIMER = 1.1
 
 const { unevenLinks, slowLinks, slowDisks, noQuorum, lastingBareQuorum } = situations
-/** Validators crash while the quorum needs each of them, so no spare node reminds one of what it has missed. */
+/**
+ * Validators crash while the quorum needs each of them. If one of them does not catch up by itself, the chain halts,
+ * whereas a spare validator would keep the chain going and hide that.
+ */
 const NEEDED_CRASH: Strain = { situation: lastingBareQuorum, series: [shortCrashes.kills] }
 
 /** A search begins with these themes. */

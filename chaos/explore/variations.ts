@@ -108,6 +108,7 @@ const builtIns: Readonly<Record<BuiltInVariation, (spec: Spec, chance: Chance) =
     const usual = spec.defaults?.weight ?? builtInSettings.weight
     const { numerator, denominator } = fractionParts(spec.chain?.finality?.quorum ?? '2/3')
     const quorum = numerator / denominator
+    // Returns the weight with which the first validator has this share of all, while the others keep the usual one.
     const heavy = (share: number): number[] => [Math.ceil((usual * (count - 1) * share) / (1 - share))]
     const [level, drawWeights] = chance.pick(
       Object.entries({
@@ -167,7 +168,10 @@ export function drawTestnet(
   return { testnet: { ...written, spec }, values, levels }
 }
 
-/** Delays the drawn late node, if it has to wait for the snapshot from which it starts. */
+/**
+ * Moves a node that starts from a snapshot to a height at which the first snapshot exists, if it would join earlier.
+ * The last digit of its old height is added, so that the moment still varies.
+ */
 function withJoinAfterSnapshot(spec: Spec): Spec {
   const first = firstSnapshotHeight(spec) ?? 0
   const groups = spec.groups.map(group => {
@@ -195,6 +199,7 @@ function drawAlternative(spec: Spec, { oneOf, nodes, since }: Variation, chance:
     const { count = 1 } = group
     const least = group === surely ? 1 : 0
     const most = spec.groups.length === 1 ? Math.max(1, count - 1) : count
+    // `part` nodes of the group get the setting. A group that cannot be split gets it on all its nodes or on none.
     const part = canSplit(group, spec) ? chance.whole(least, most) : count * chance.whole(least, 1)
     changed += part
     if (part === 0 || part === count) return part === 0 ? group : changedGroup(group, alternative)

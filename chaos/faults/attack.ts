@@ -147,7 +147,7 @@ export const attackFault: FaultType<typeof schema, AttackAction> = {
       {
         kind: 'attack',
         weight: 2,
-        // The judge needs the deliveries of twenty blocks.
+        // The attack lasts this long because the judge needs twenty blocks to measure the share that came late.
         draw: faultOn(['one'], [27, 36], ({ chance }) => ({
           attack: { strategy: chance.pick(['flood', 'sybil', 'lie'] as const) },
         })),

@@ -116,14 +116,15 @@ export class FaultChoices {
     const names = (nodes: readonly RunNode[]): string[] => nodes.map(({ name }) => name)
     if (size === 'all') return names(present)
     if (size === 'one' && before && chance.is(0.5)) return [chance.pick(before)]
-    // Only a fault on one node may hit a node that joins late, because the stage must also work on a young chain when
-    // it is repeated.
+    // Only a fault on one node may hit a node that has joined late. A failed stage is repeated alone on a young chain,
+    // where that node has not joined yet, and a fault on several nodes must still work there.
     const joined = this.space.testnet.nodes.filter(
       ({ joins }) => (joins?.height ?? Infinity) < (this.space.height ?? 0),
     )
     if (size === 'one' && joined.length > 0 && chance.is(0.3)) return [chance.pick(joined).name]
     if (size === 'one') return chance.is(0.75) ? [this.validator()] : [chance.pick(present).name]
     const chosen = this.#validatorsOfSize(size, this.#validators)
+    // The size counts only validators. Each other node is added by chance.
     return names(present.filter(({ name, weight }) => chosen.includes(name) || (weight === 0 && chance.is(0.3))))
   }
 
@@ -149,6 +150,8 @@ export class FaultChoices {
     const chosen: string[] = []
     for (const name of names) {
       const more = [...chosen, name]
+      // For `spare`, the quorum must remain with this validator added. For `blocking`, it must have remained without
+      // it, so the last one that is added takes the quorum away.
       const fits =
         size === 'half'
           ? votingPower(new Set(more), this.space.testnet).weight <= 1 / 2
@@ -190,8 +193,8 @@ export class FaultChoices {
   }
 
   /**
-   * Returns the time of `count` blocks. Timeouts do not shrink with the block interval, so a fast chain counts as a
-   * slower one.
+   * Returns the time of `count` blocks. A block counts as at least 750 ms, because the timeouts that a fault should set
+   * off do not shrink with the block interval.
    */
   blocks(count: number): number {
     return count * Math.max(750, this.space.testnet.blockIntervalMs)

@@ -33,8 +33,8 @@ export function compile(
 }
 
 /**
- * Returns the traits of the fault. A fault that Trellis has added by itself tests no promise, so it can fail the run
- * but leaves no gap.
+ * Returns the traits of the fault. A fault that Trellis has added by itself (`isImplied`) is not meant to test any
+ * promise. It can still fail the run, but the verdict does not report a promise as untested because of it.
  */
 const traitsOfFault = (
   { action, when, isImplied }: ExperimentFault,
@@ -60,6 +60,7 @@ function compileFault(
   const compiled = { fault, traits, link: traits.link ?? openLink, selected: new Set(chosen.map(({ name }) => name)) }
   if (!cut) return { ...compiled, targets: [...compiled.selected], grudge: new Map() }
   const { grudge, ...sides } = cut(fault.action, chosen, nodes, rng)
+  // The targets of a cut are the nodes at either end of a cut link, whether they were selected or not.
   const unheard = new Set([...grudge.values()].flatMap(set => [...set]))
   const targets = nodes.map(({ name }) => name).filter(name => unheard.has(name) || (grudge.get(name)?.size ?? 0) > 0)
   return { ...compiled, targets, grudge, ...sides }
@@ -84,6 +85,7 @@ function compileOnServices(fault: ExperimentFault, nodes: readonly SelectableNod
   const chosen = selectNodes(services, fault.select, rng)
   const selected = new Set(chosen.map(({ name }) => name))
   const traits = traitsOfFault(fault)
+  // `outage` says whether the service is unusable for the whole fault, or only briefly, as in a restart.
   const isGone =
     keepsNodesDown(traits) || traits.splitsNetwork || traits.loses === 'failed-writes' || traits.link?.loss === 1
   const outage: CompiledFault['outage'] = isGone ? 'throughout' : traits.process && 'brief'

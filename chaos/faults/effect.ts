@@ -1,4 +1,4 @@
-/** What the record shows of one fault's effect. */
+/** What the record of a run shows of one fault's effect. A run passes only if its faults provably took effect. */
 export interface FaultEffect {
   /** This says whether the fault took effect. It is null if the record does not show that. */
   readonly holds: boolean | null

@@ -31,6 +31,7 @@ export const elsewhereFault = (type: FaultType): FaultType<z.ZodType, ElsewhereA
   traits({ does, awaits }) {
     const traits = type.traits(does)
     const { ends, extraMs: own = 0 } = traits
+    // This testnet must allow for all the time that the fault may need on the other one, including its wait there.
     const extraMs: FaultTraits['extraMs'] = (pace, faultsMs) =>
       (typeof own === 'number' ? own : own(pace, faultsMs)) + (awaits ? (awaits.withinMs ?? usualWaitMs(pace)) : 0)
     return type.inOtherTestnets ? { ...traits, extraMs } : { tests: [], extraMs, ...(ends && { ends }) }

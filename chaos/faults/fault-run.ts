@@ -52,6 +52,7 @@ export interface FaultActuator {
   readonly firstRenewalMs?: number
 }
 
+/** Something that a node stores under `id`, and drops at `endsAt` unless the runner renews it. */
 export interface Leased {
   readonly id: string
   readonly endsAt: number
@@ -68,7 +69,10 @@ export interface LeaseTerms<Item extends Leased = Leased, Status = unknown>
   readonly revive?: (node: string) => Promise<void>
 }
 
-/** The running testnet, for a fault that has to follow the chain or talk to nodes. Times are those of the chain. */
+/**
+ * The running testnet, for a fault that has to follow the chain or talk to nodes. Times are those of `now`, the
+ * runner's clock, which a `timeJump` does not move.
+ */
 export interface LiveTestnet {
   readonly testnet: TestnetFacts
   readonly experiment: Pick<Experiment, 'name' | 'heal'>

@@ -12,9 +12,9 @@ import { withoutAction } from '../model/network/link-rules.ts'
 import { compile } from './compile.ts'
 
 /**
- * Returns the history of a run. With `side`, all other nodes count as stopped and their samples are left out. `known`
- * has already read a part of the same record, and this call extends it. Histories that were made with `known` before
- * are then out of date.
+ * Returns the history of a run. With `side`, it is the history of only those nodes: all others count as stopped, and
+ * their samples are left out. `known` saves work on a record that is still growing. It has what an earlier call has
+ * read, and this call extends it in place, so the histories of earlier calls are then out of date.
  */
 export function historyOf(recorded: RunRecord, side?: ReadonlySet<string>, known?: ObservedPart): RunHistory {
   const faults = compile(recorded.experiment, recorded.testnet.nodes, recorded.starts)

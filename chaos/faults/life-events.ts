@@ -72,7 +72,10 @@ const freeNodes = ({ present }: FaultChoices, taken: readonly string[], change: 
 const freeValidators = (choose: FaultChoices, taken: readonly string[], change: ValidatorChange): RunNode[] =>
   freeNodes(choose, taken, change).filter(({ weight }) => weight > 0)
 
-/** Returns the step of a change, with a time limit that does not grow with the number of stages. */
+/**
+ * Returns the step of a change. It sets a time limit, because the default includes the time of all other faults, and
+ * would be far too long in a run with many stages.
+ */
 function changeOf(
   change: ValidatorChange,
   node: RunNode,
@@ -142,6 +145,7 @@ const jail: LifeEvent = {
     const { testnet } = choose.space
     const windowMs = longestNearMs(testnet, [...nearPeriods(testnet), ...nearWindows(testnet)])
     const needed = testnet.calendar?.filter(({ name }) => name === SIGNING_WINDOW || name === JAIL_TIME) ?? []
+    // A run cannot have the event if the chain's signing window or its time in jail is too long to wait for.
     if (!node || windowMs === 0 || longestNearMs(testnet, needed) > windowMs) return []
     const durationMs = windowMs + choose.blocks(PAST_WINDOW_BLOCKS)
     return [

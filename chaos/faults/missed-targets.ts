@@ -40,8 +40,8 @@ function unreached(history: RunHistory, { compiled: { traits, targets, fault } }
 }
 
 /**
- * Describes what a node did while it should have been stopped. Samples cannot show that, because its sidecar gives none
- * in that time.
+ * Returns a sign that a node kept working while it should have been stopped, or undefined if there is none. The node's
+ * sidecar gives no samples in that time, so the signs come from the blocks that were reported.
  */
 function signOfLife({ stops, windows, blocks }: RunHistory, stop: ProcessStop): string | undefined {
   const { node, how } = stop
@@ -60,8 +60,9 @@ function signOfLife({ stops, windows, blocks }: RunHistory, stop: ProcessStop): 
   const beside = partsInside(windows, { from: stop.from - SPELL_MS, to: time.to }).map(({ compiled }) => compiled)
   // A twin makes blocks in the node's name.
   if (beside.some(({ twinNodes }) => twinNodes)) return undefined
-  // A block that was made before the stop may appear late, but its parent cannot be newer than the stop. Nor do many
-  // blocks appear late, unless another fault delays them.
+  // A block of this node that appears during the stop proves nothing, because it may have been made before. It is a
+  // sign of life if even its parent was made during the stop. So are several such blocks over some time, unless another
+  // fault may have delayed them (`beside` includes this fault).
   const made = fresh.filter(({ maker, stampedAt }) => maker === node && stampedAt > time.from)
   const isOnNewParent = made.some(({ parent }) => madeAfter(blocks.known.get(parent)) > time.from)
   const [firstMade] = made
@@ -75,10 +76,11 @@ function signOfLife({ stops, windows, blocks }: RunHistory, stop: ProcessStop): 
 /** Returns a sentence for each target of a fault on links whose traffic took another way. */
 function bypassing(history: RunHistory, window: Window): string[] {
   const { compiled, record, from, to } = window
-  // A partition of nodes has its own proof, and some of its nodes may have no link across it.
+  // A partition of nodes is skipped. partition/effect.ts checks that no block crossed it, and a node without a link
+  // across the cut rightly has no counters.
   if (!actsOnLinks(compiled) || (compiled.traits.splitsNetwork && !compiled.isOnServices)) return []
   const counted = new Set(record.counters.flatMap(({ node, links }) => links.flatMap(({ peer }) => [node, peer])))
-  // A process that ends loses its counters.
+  // Missing counters prove nothing if a process was stopped meanwhile, because one that ends loses its counters.
   if (history.stops.some(stop => stop.from <= window.gone && stop.to >= from)) return []
   return history.nodes.flatMap(({ name: node, host }) => {
     // The kernel knows a peer by its address.

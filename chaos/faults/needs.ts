@@ -18,14 +18,16 @@ export function needsOfTraits(traits: FaultTraits): Ability[] {
   if (process && !needs.has('deletePod')) needs.add(process)
   if (whyOnlyKernel(traits)) needs.add('packets')
   if ((link || splitsNetwork) && !needs.has('split')) needs.add('linkRules')
-  // A fault that steers the chain gives orders to the nodes, and so does one that acts in no other way and
-  // does not list its needs.
+  // These faults work through requests to the node's supervisor: one that leases a host fault, such as a CPU limit, one
+  // that ends when it is done, such as a reorg, and one that has no other need and lists none, such as an attack.
   if (traits.leasesHostFault || ends === 'when-done' || (needs.size === 0 && !traits.needs)) needs.add('supervisor')
   return [...needs]
 }
 
 /** Returns the abilities that the fault needs with its trigger and its targets, in a testnet of `nodeCount` nodes. */
 export function needsOf({ fault, traits, sides = [] }: CompiledFault, nodeCount: number): Ability[] {
+  // If the sides cover all nodes and at most one side has several, it is enough to cut single nodes from all others.
+  // Some sites can do that, but cannot split the network in any other way.
   const isIsolation = sides.flat().length === nodeCount && sides.filter(side => side.length > 1).length <= 1
   const needs = needsOfTraits(traits).map(need => (need === 'split' && isIsolation ? 'isolate' : need))
   return isFailpoint(fault.when) ? [...needs, 'failpoint'] : needs

@@ -91,7 +91,7 @@ const slowCatchUp: MeetingFault = {
 
 /**
  * The nodes that the quorum does not need stay down, apart from bootstrap nodes and late ones. Then one of the others
- * crashes, or all do. The chain now depends on each vote, and no spare node reminds a validator of what it has missed.
+ * crashes, or all do. The chain now depends on each vote, so it halts if a validator does not catch up by itself.
  */
 const bareQuorum: Variant = {
   kind: 'kill',
@@ -123,7 +123,8 @@ export const pairs: readonly Variant[] = [
       meets: [{ kind: crash, draw: (choose, first) => crashDuring(crash, choose, first, nodesOfFirst(first)) }],
     }),
   ),
-  // While no side has the quorum, a validator comes back to the very round in which it has signed.
+  // While no side has the quorum, the chain stays at one height. A validator that crashes then comes back to the very
+  // round in which it has signed, and must not sign anything else there.
   {
     kind: 'partition',
     weight: 2,
@@ -139,7 +140,8 @@ export const pairs: readonly Variant[] = [
       },
     ],
   },
-  // Nodes come back without the peers that could remind them of what they have signed.
+  // Nodes come back from a crash while they are cut off, so they have only their own disks to tell them what they have
+  // signed.
   {
     kind: 'powerLoss',
     draw: faultOn(['one', 'blocking', 'most', 'most'], [0, 4], drawPowerLoss),
@@ -173,7 +175,8 @@ export const pairs: readonly Variant[] = [
   { kind: 'partition', draw: fallBehind(isolation), meets: [duringCatchUp('kill', 'itself')] },
   { kind: 'kill', draw: fallBehind({ kill: {} }), meets: [duringCatchUp('kill', 'peers')] },
   bareQuorum,
-  // If a validator only seems to have recovered, that shows once the quorum depends on it.
+  // A validator is cut off and returns. Then other validators stop for good, so that the quorum needs it. If it has
+  // only seemed to recover, the chain halts.
   {
     kind: 'partition',
     draw: choose => ({ action: isolation, nodes: [choose.validator()], durationMs: choose.duration(10, 26) }),

@@ -58,8 +58,8 @@ export function turnOf(history: RunHistory, window: Window): Turn | undefined {
   })
   const own = blocks.find(({ maker }) => maker === node)
   if (own) {
-    // A block's time may be that of its votes. So a block whose time is while its producer was down was proposed before
-    // the fault.
+    // A block may be dated by its votes, which can come after the proposal. A stopped node proposes nothing, so its
+    // block is from before the fault even if its time lies within the fault.
     const isLate = own.madeAt < (stopsNodes(window.compiled.traits) ? window.to : window.from)
     return isLate ? turnWith('late', ', and had done so before the fault began') : turnWith('kept', ', and did')
   }

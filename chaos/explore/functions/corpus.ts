@@ -61,6 +61,7 @@ function filesBeside(coverage: Coverage, earlier: Coverage | undefined): [FileCo
 export function withRun(corpus: readonly CorpusRun[], run: CoveredRun, earlier: Coverage | undefined): CorpusRun[] {
   const { candidate, values, stageStarts } = run
   const files = filesBeside(run.coverage, earlier)
+  // For each line that no earlier run has reached, this is when it first ran. The time 0 means before any fault.
   const newTimes = files.flatMap(([file, known]) =>
     file.ranAfterMs.filter((ms, line) => ms !== NEVER_RAN && (known?.ranAfterMs[line] ?? NEVER_RAN) === NEVER_RAN),
   )
@@ -78,7 +79,8 @@ export function withRun(corpus: readonly CorpusRun[], run: CoveredRun, earlier: 
     const own = functions
       .filter(({ ranAfterMs, ranBeforeFaults }) => isInStage(ranAfterMs) && !ranBeforeFaults)
       .map(({ name, during, ranAfterMs }) => ({ name, during, afterMs: Math.round(ranAfterMs - fromMs) }))
-    // No other stage could follow one that leaves nodes down.
+    // A stage that leaves nodes down until the end of the run is not kept, because later runs put other stages after
+    // it.
     return faults && newLines > 0 && faults.every(fault => withEnd(fault).duration === fault.duration)
       ? [{ faults, newLines, functions: own.slice(0, MAX_FUNCTIONS_OF_LIST) }]
       : []

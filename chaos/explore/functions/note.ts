@@ -18,6 +18,7 @@ export function noteCode(
 ): void {
   const { record, windows, injecting, compiled } = history
   const { coverage } = record
+  // A fault at a function has a `cause` if a thread has reached that function, which `when.name` names.
   const held = (record.starts ?? []).flatMap(
     ({ fault, cause }) => (cause && compiled.get(fault)?.fault.when?.name) ?? [],
   )

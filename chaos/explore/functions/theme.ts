@@ -19,12 +19,15 @@ import type { CorpusRun, CorpusStage, StageFunction } from './corpus.ts'
 
 export const HOLD: SearchKind = 'hold'
 
-/** The other threads get this much time before the crash. It outlasts the usual time between two flushes of a store. */
+/**
+ * While one thread is held, the others run for this long before the crash. That is longer than the usual time between
+ * two flushes of a store, so they can write data that depends on the work which the held thread has not done.
+ */
 const HEAD_START = '0.3s'
 
 /**
- * A strike is what follows when a thread has reached its function. A hold is too short for a watchdog, so a crash
- * during it fails the run.
+ * A *strike* is the fault that follows when a thread has reached its function. The `hold` is too short to set off a
+ * client's watchdog, so the judge does not excuse a crash during it.
  */
 const strikes: Readonly<Record<SearchKind, Partial<WrittenFault>>> = {
   kill: { when: { delay: HEAD_START }, duration: BRIEFLY_DOWN, kill: {} },
@@ -76,8 +79,9 @@ function watchedAt(attempt: number, kind: SearchKind, choose: FaultChoices) {
 }
 
 /**
- * Returns a stage with faults at regular functions. Each is awaited at a node that has had a new block since its start,
- * so that no crash cures a node unseen.
+ * Returns a stage with faults at regular functions, one after the other. With `during: run`, a node is hit only once it
+ * has got a new block since its start. Otherwise a crash could repair a node that the previous one has left stuck, and
+ * the bug would go unnoticed.
  */
 const regularStage =
   (names: readonly string[], kind: SearchKind): StageDraw =>
@@ -111,11 +115,13 @@ const repeatedStage =
     if (attempt >= 2 * STRONG_ATTEMPTS) return attempt === 2 * STRONG_ATTEMPTS ? [...faults] : []
     const { chance, space } = choose
     const after = attempt % 2 === 1 ? faults[0]?.name : undefined
+    // The stage may already have faults named `function-N`, so the new ones continue those numbers.
     const taken = Math.max(...faults.map(({ name }) => Number(/^function-(\d+)$/.exec(name)?.[1] ?? 0)))
     const hasShutdown = faults.map(writtenTraits).some(traits => endsProcess(traits) && traits.process !== 'kill')
     const added = functions.flatMap(({ name, during: phases, afterMs }, index) => {
       const during = after ? undefined : phases.find(phase => phase === 'start' || phase === 'catch-up')
-      // A crash would have to wait for the end of a shutdown that reaches the function. A hold lets its threads race.
+      // If the stage shuts a node down gracefully, the function may be one of that shutdown. A crash could come only
+      // after the shutdown has ended, so only a hold is drawn, which lets the other threads overtake the held one.
       const kind = chance.pick(hasShutdown && !during ? kinds.filter(kind => kind === HOLD) : kinds)
       // A node may have to start again for each of the other functions.
       const restartsMs = functions.length * (space.startMs ?? 0)
@@ -144,6 +150,7 @@ export function functionsTheme(source: CorpusRun, { kinds, drawn, chance }: Func
     .filter(stage => chosen.some(each => each.stage === stage))
     .map(stage => {
       const isOfRun = ({ during }: StageFunction): number => Number(during.includes('run'))
+      // Among functions that were drawn equally often, prefer those that run only in a start, a catch-up or a stop.
       const ofRecoveryFirst = shuffled(stage.functions, chance.rng).sort((a, b) => isOfRun(a) - isOfRun(b))
       return repeatedStage(stage, leastDrawn(ofRecoveryFirst, ({ name }) => name).slice(0, ADDED_TO_STAGE), possible)
     })

@@ -36,7 +36,10 @@ export interface Scene {
   /** The events are asked for at the same moment, so that changes of the set can land in one block. */
   readonly events?: readonly LifeEvent[]
   readonly disturbance?: Disturbance
-  /** This fault follows the disturbance immediately, before a boundary can clear what that has left in the state. */
+  /**
+   * This fault follows the disturbance immediately, so that it meets the state which the disturbance has left, before
+   * the next boundary resets that.
+   */
   readonly sequel?: Disturbance
   /** The scene begins this many blocks after a boundary. On a chain without a near boundary, it begins immediately. */
   readonly aim?: number
@@ -75,7 +78,10 @@ export function drawScene(scene: Scene, choose: FaultChoices): WrittenFault[] {
     faults.push(writtenFault(name, step, when))
     return name
   }
+  // The first event begins at `start`. If the chain halts for it, as for an upgrade, the other events and the
+  // disturbance aim at the blocks just before that halt.
   const meetingStart = (events[0]?.halts && beforeHalt(choose)) || start
+  // Each step of an event waits for the step before. This keeps the name of each event's last fault.
   const lastNames = drawn.map((steps, index) => {
     const own = delayed(index === 0 ? start : meetingStart, leadMs)
     return steps.reduce<string | undefined>((before, step) => add(step, before ? { after: before } : own), undefined)

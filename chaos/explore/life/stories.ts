@@ -19,7 +19,10 @@ const { toBoundary, pastWaits, byDays } = timeEvents
 const crash: Disturbance = { form: crashes.killOne, blocks: 2 }
 const WHOLE_PERIOD = { periods: 1, blocks: 4 }
 const absence: Disturbance = { form: crashes.killOne, ...WHOLE_PERIOD, hits: 'spare' }
-/** Many chains do the work of a period, such as a key ceremony, in its first blocks. */
+/**
+ * The node is away for only a third of a period. Many chains do the work of a period, such as a key ceremony, in its
+ * first blocks, so it can miss that work and be back before the next boundary.
+ */
 const shortAbsence: Disturbance = { ...absence, periods: 1 / 3 }
 const crashOfAll: Disturbance = { form: crashes.killAll }
 const restartOfAll: Disturbance = { form: crashes.restartAll }
@@ -38,7 +41,7 @@ const disturbances: readonly Disturbance[] = [
   { form: silences.cutOne, ...WHOLE_PERIOD },
 ]
 
-/** This many blocks into a period, the nodes have shown how they handled the boundary before it. */
+/** A scene with this aim begins early in a period. By then the nodes have passed the boundary undisturbed. */
 const EARLY = 3
 /** A drawn scene begins at one of these distances from a boundary of the calendar, in blocks. */
 const AIMS = [-2, -1, -1, 0, 0, 1, EARLY]
@@ -149,7 +152,8 @@ export function lifeTheme(name: LifeThemeName, turn: number, kinds: readonly Sea
     const own = disturbance && isAllowed(disturbance.form) ? disturbance : undefined
     if (!events.every(isAllowed) || (events.length === 0 && !own)) return []
     const faults = { ...(own && { disturbance: own }), ...(sequel && isAllowed(sequel.form) && { sequel }) }
-    // A chain need not survive every fault beside every event, and the event matters more.
+    // The search refuses a scene whose faults the chain need not survive. After several refusals the scene keeps only
+    // its events, because they are what the story is about.
     const hasFaults = (attempt: number): boolean => events.length === 0 || attempt < STRONG_ATTEMPTS
     return [(choose, attempt) => drawScene({ ...scene, ...(hasFaults(attempt) && faults) }, choose)]
   }
@@ -170,7 +174,8 @@ function drawScenes(name: LifeThemeName, allowed: readonly LifeEvent[], chance: 
   const pickFrom = (events: readonly LifeEvent[]): LifeEvent[] => (events.length > 0 ? [chance.pick(events)] : [])
   const repeatable = own.filter(event => event !== upgrade)
   return Array.from({ length: DRAWN_SCENES }, (_, index): Scene => {
-    // A chain has only one coordinated upgrade, which may have to come first.
+    // A chain has only one coordinated upgrade, which may have to come first, so only the first scene can have it. The
+    // other scenes take an event of the theme, or one of another theme by chance or if it has no further one.
     const usual = chance.is(SHARES.otherEvent) || (own.length > 0 && repeatable.length === 0) ? others : repeatable
     const first = index === 0 && own.includes(upgrade) ? [upgrade] : pickFrom(usual)
     const second = chance.is(SHARES.secondEvent)

@@ -42,7 +42,8 @@ const LAST_DRAFT_BLOCKS = IN_ORDER_BLOCKS + 1
  */
 const MAX_WRITTEN_CHARS = 300_000
 /**
- * If a file has no room for all drafts, it reaches this many times as far back for those that have changed the state.
+ * If a file has room for only the newest n drafts, it also keeps the successful ones among this many times n, because
+ * they have changed the state.
  */
 const REACH_OF_SUCCESSES = 4
 
@@ -103,7 +104,8 @@ export function asRecorded(executor: { readonly check: CandidateCheck }, run: Tr
     if (!fields) return written
     const beganAt = chain.windows.find(({ fault }) => fault === written.name)?.injectedAt ?? 0
     if (beganAt >= until) return []
-    // The times of a portable experiment grow with the block interval.
+    // The run stretches the times of a portable experiment on a chain with slow blocks. `scale` converts a time of the
+    // run back to a time as the file writes it, and is 1 for any other experiment.
     const scale = milliseconds(written.duration ?? '0s') / (own.fault.durationMs ?? Infinity)
     const lastedMs = until + blockIntervalMs - beganAt
     const isCut = lastedMs < (own.fault.durationMs ?? 0)
@@ -112,7 +114,8 @@ export function asRecorded(executor: { readonly check: CandidateCheck }, run: Tr
     const recorded = withScaledDrafts({ ...shorter, ...fields }, scale)
     const marginMs = scale * LAST_DRAFT_BLOCKS * blockIntervalMs
     if (!isList(written)) return lastingForAll(recorded, marginMs)
-    // A written list keeps its times, because it has failed with those, and other times have never run.
+    // A list that was already written keeps its times, and only loses the drafts that were not sent. It is known to
+    // fail with those times, whereas the recorded ones have never been tried.
     const sent = new Set(draftsOf(recorded).map(({ label }) => label))
     const list = withList(
       shorter,
@@ -153,6 +156,7 @@ function labelsThatFit(run: TrialRun): Labels {
   const references = new References(drafts)
   const { complete } = references
   const successes = new Set(succeeded)
+  // Take a fifth fewer of the newest drafts each time, until they fit.
   for (let count = drafts.length; count > 0; count = Math.floor(count * 0.8)) {
     const newest = drafts.slice(-count)
     const older = drafts.slice(-REACH_OF_SUCCESSES * count).filter(({ label }) => successes.has(label))

@@ -109,9 +109,10 @@ function withSwappedAccounts(draft: WrittenDraft, one: number, other: number): W
 }
 
 /**
- * A draft about an object that names another account may hand the object over. If its sender and a later user of the
- * object swap places in the drafts before it, that user owns the object from the start. All drafts with the type of the
- * handover can then go.
+ * Returns the lists without a handover. For example, account 1 creates a token, a draft hands it over to account 2, and
+ * account 2 uses it. If the two accounts swap places in the drafts before the handover, account 2 owns the token from
+ * the start, and all drafts of the handover's type can go.
+ * Any draft is taken for a handover if it refers to a draft of its own sender, and names another account.
  */
 function withoutHandover(drafts: readonly WrittenDraft[], handover: WrittenDraft): ChangedList[] {
   const { from: old, type } = handover

@@ -16,9 +16,10 @@ const TAIL_PAUSES = 15
 const JUMP = { by: '30d', pauses: 5 }
 
 /**
- * Returns the candidate with each draft as early as it can be. The candidate must have one stage and one list. A draft
- * comes a pause after those that it refers to or whose names it uses, and not before an earlier draft that refers to
- * the same. No draft passes another fault.
+ * Returns the candidate with each draft as early as it can be. The candidate must have one stage and one list. A
+ * *pause* of `pauseMs` is enough for a draft to get into a block. A draft comes a pause after the drafts that it refers
+ * to or whose names it uses. Drafts that refer to the same draft keep their order, and a draft that came before or
+ * after another fault still does.
  */
 export function inAHurry(candidate: Candidate, pauseMs: number): Candidate {
   const { faults } = candidate.experiment.spec
@@ -32,6 +33,8 @@ export function inAHurry(candidate: Candidate, pauseMs: number): Candidate {
   const readyAt = new Map<number, number>()
   let earliestMs = 0
   let lastMs = 0
+  // Places the other faults that the file has up to this time. Each begins two pauses after the drafts so far, and the
+  // following drafts wait for its end.
   const placeFaultsUntil = (ms: number): void => {
     for (const fault of waiting.filter(({ at }) => writtenMs(at) <= ms).slice(others.length)) {
       others.push(withTime(fault, lastMs + 2 * pauseMs))

@@ -156,14 +156,17 @@ function shortenPauses(stage: readonly WrittenFault[], pauseMs: number, isLast: 
       return draftsOf(fault).map(({ at }) => ({ from: from + writtenMs(at), to: from + writtenMs(at) }))
     })
     .sort((a, b) => a.from - b.from)
+  // Each cut is idle time that is removed. It reaches from one pause after the last activity to the next activity.
   const cuts: { readonly from: number; readonly to: number }[] = []
   let busyUntil = -pauseMs
   for (const { from, to } of busy) {
     cuts.push({ from: busyUntil + pauseMs, to: from })
     busyUntil = Math.max(busyUntil, to)
   }
-  // The last drafts may still wait for those that they refer to.
+  // The idle end of a stage goes too, apart from two pauses in which its last drafts may still wait for those that they
+  // refer to. The last stage keeps its end, because the failure may come then.
   if (!isLast) cuts.push({ from: busyUntil + 2 * pauseMs, to: Number.POSITIVE_INFINITY })
+  // Converts an old time to a new one, by subtracting the parts of the cuts that lie before it.
   const shortened = (ms: number): number =>
     cuts.reduce((left, { from, to }) => left - Math.max(0, Math.min(to, ms) - from), ms)
   return stage.map(fault => {

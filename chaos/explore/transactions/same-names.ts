@@ -44,7 +44,10 @@ export function withoutName(value: DraftValue, name: string, field = ''): DraftV
   return Object.fromEntries(fields.map(([inner, each]) => [inner, withoutName(each, name, inner)]))
 }
 
-/** Returns these labels, and those of the drafts that share the rarest shared name of one of them. */
+/**
+ * Returns these labels, and for each of them the drafts that have a name in common with it. If a draft shares several
+ * names, only the one that the fewest drafts have counts, because that is most likely the name of its object.
+ */
 export function withSameNames(drafts: readonly WrittenDraft[], labels: Labels): Labels {
   const holders = new Map<string, Set<number>>()
   for (const { label, content } of drafts)

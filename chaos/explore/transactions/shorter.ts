@@ -108,7 +108,8 @@ export function* guessedLists(
     const hurried = inAHurry(withOnlyDrafts(whole, withNames.withNeeded(chosen)), PAUSE_BLOCKS * intervalOf(checked))
     if (draftsIn(hurried).length > 0 && lastDraftMs(draftsIn(hurried)) < HURRIED_SHARE * lastDraftMs(draftsIn(whole))) {
       const step = stepOf('the successes, in a hurry')
-      // The earlier try wins if both fail, and a needless jump would mislead the reader.
+      // The form without a jump of the time comes first, so that it wins if both fail. A find with a needless jump
+      // would suggest that the bug needs one.
       yield { step, candidate: hurried }
       if (onOneNode && !hasJump(checked))
         yield { step: `${step}, with a jump`, candidate: withJumpAtEnd(hurried, PAUSE_BLOCKS * intervalOf(checked)) }
@@ -118,8 +119,9 @@ export function* guessedLists(
   }
   const suspects = new Set(clues.suspects).intersection(references.labels)
   const succeeded = new Set(clues.succeeded).intersection(references.labels)
+  // Suspects that have succeeded are more likely the cause than those that have failed, if there are any.
   const likely = suspects.isDisjointFrom(succeeded) ? suspects : suspects.intersection(succeeded)
-  // With one of them in each block, the next failure names the right one.
+  // A verdict suspects all drafts of a block. If each gets its own block, the next failure shows which is the cause.
   const apart = likely.size > 1 && likely.size <= MOST_APART ? likely : NONE
   // A draft may need another one without referring to it, as a withdrawal needs a deposit. Both then name the
   // same object.
@@ -127,10 +129,12 @@ export function* guessedLists(
   const senders = new Set(drafts.flatMap(({ label, from }) => (likely.has(label) ? [from] : [])))
   const ofSenders = new Set(drafts.flatMap(({ label, from }) => (senders.has(from) ? label : [])))
   const earlierSteps = related.intersection(succeeded)
-  // Several suspects differ from run to run, and what did not help once is not tried again with the next ones.
+  // A refused step is remembered by its name. The name leaves out the labels of several suspects, because these differ
+  // from run to run, and a guess that did not help once should not be tried again with the next ones.
   const which = likely.size === 1 ? `draft ${[...likely]}` : 'the suspects'
   const effective = suspects.union(succeeded)
-  // A chain may halt long after the cause, and the suspects of a halt are only those that it has left waiting.
+  // On one node, all successes are tried before the suspects. A chain may halt long after the cause, and the suspects
+  // of a halt are only the drafts that were still waiting then.
   if (onOneNode) yield* cheaper(effective)
   for (const guess of keeping(`${which} and the successes about their objects`, likely.union(earlierSteps), {
     apart,
@@ -219,9 +223,9 @@ export function* shorterLists(
     }),
   )
   const parts = singleParts(drafts, refusedSteps, failed)
-  // The gain is the number of drafts that go, weighted by the chance that the needed ones stay. Suspects show that by
-  // themselves. Without one, each needed draft stays with a chance in proportion to `left.size`, so that is a factor
-  // once for each of them.
+  // The steps with the greatest gain come first. That is the number of drafts that go, times the chance that the bug's
+  // drafts stay. With suspects, the sort below takes care of that chance. Without them, each of the `USUALLY_NEEDED`
+  // drafts stays with a chance in proportion to `left.size`.
   const gainOf = ({ left }: ShorterList): number =>
     (drafts.length - left.size) * (suspects.length > 0 ? 1 : left.size ** USUALLY_NEEDED)
   const others = [...removals(drafts, references), ...changes].sort((a, b) => gainOf(b) - gainOf(a))
@@ -316,9 +320,10 @@ interface LabelRange {
 const ALL_LABELS = 2 ** 30
 
 /**
- * Returns the whole of the labels, the halves, the quarters, and so on down to single ones. The ranges lie on a fixed
- * grid, so a range that was needed keeps its name, and is not tried again when the list has become shorter. Neither is
- * a half that has all the labels that are left of its whole.
+ * Returns the range of all labels, its halves, its quarters, and so on down to single labels. The bounds are fixed,
+ * such as 0 to 64 and 64 to 128, and do not depend on which drafts are left. So a step that was refused keeps its name
+ * when the list gets shorter, and is not tried again. A half that has all labels of its parent range is left out,
+ * because it would be the same step.
  */
 function labelRanges(all: readonly number[]): LabelRange[] {
   const whole = { from: 0, to: ALL_LABELS, labels: all }

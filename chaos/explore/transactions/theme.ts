@@ -76,7 +76,8 @@ const FIRST_EPISODES: readonly Episode[] = [
 /** Draws the stages of a later run. In every second stage the state grows, and the others have any shape. */
 function drawEpisodes(chance: Chance): Episode[] {
   return FIRST_EPISODES.map((_, index) => {
-    // A node that is in its state sync during a jump need not trust its header any more.
+    // The first stage has no jump of the time, because a node that joins from a snapshot may still be syncing then.
+    // After a jump, the header that it was told to trust may have expired.
     const second = chance.pick(index > 0 ? [restart, crash, jump] : [restart, crash])
     if (index % 2 === 0) return { shape: 'steady', blocks: LONG_BLOCKS, during: [restart, second] }
     const { shape, blocks } = chance.pick(FIRST_EPISODES)
@@ -128,7 +129,8 @@ export function transactionsTheme(turn: number, kinds: readonly SearchKind[], ch
   const stageOf =
     ({ shape, blocks, during }: Episode): StageDraw =>
     (choose, attempt) => {
-      // A chain need not survive every fault, and the transactions matter more.
+      // The search refuses a stage that the chain need not survive. After every few refusals the stage loses its last
+      // interruption, because the transactions matter more.
       const own = during.filter(isAllowed).slice(0, Math.max(0, during.length - Math.floor(attempt / STRONG_ATTEMPTS)))
       const ms = choose.blocks(blocks)
       const fields = shape === 'steady' ? { rate: RATES.own } : { shape }

@@ -85,6 +85,8 @@ export const clockFault: FaultType<typeof schema, ClockAction> = {
     ],
     whyNotSurvived: (compiled, others, { testnet, boundsClockLag }) => {
       const { offsetMs } = compiled.fault.action
+      // A validator whose clock is an hour ahead may sign for a slot of that time. When its clock is right again, it
+      // may refuse to sign for earlier slots, and no run waits for an hour.
       if (isFarOff(offsetMs, testnet) && offsetMs > 0 && !['turns', 'leader'].includes(testnet.blocks))
         return 'where the time decides who makes a block, a validator may have to wait for a time at which it has signed'
       if (boundsClockLag && offsetMs < -MINUTE_MS)
@@ -92,6 +94,7 @@ export const clockFault: FaultType<typeof schema, ClockAction> = {
       const mayStart = isFarOff(offsetMs, testnet) && others.some(other => mayStartIn(other, compiled))
       return mayStart && 'a node may refuse to start, or wait for its genesis, while its clock is far off'
     },
+    // The chain may have to wait until the true time has caught up with the skew, if a run can wait for that.
     extraHealMs: ({ offsetMs }, testnet) => (isFarOff(offsetMs, testnet) ? 0 : Math.abs(offsetMs)),
   },
 }

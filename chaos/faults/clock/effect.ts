@@ -49,6 +49,7 @@ export function clockEffect(history: RunHistory, window: Window<ClockAction>): F
       holds = both(holds, null)
       continue
     }
+    // The node's clock may differ from the runner's even without the fault, so only the change counts.
     const seen = during - before
     worstErrorMs = Math.max(worstErrorMs, Math.abs(seen - wanted))
     lines.push(`${node}: its clock was ${signed(seen)}, expected ${signed(wanted)}`)
@@ -118,6 +119,7 @@ function measuredOffsetMs(
     const at = answeredAt.get(node)
     if (clock === undefined || at === undefined) return []
     const near = (from: number, to: number): boolean => from - EDGE_MS <= at && at <= to + EDGE_MS
+    // While another skew of this node begins or ends, it is not known whether the sample includes it.
     if (others.some(({ record, from, to, gone }) => near(record.plannedStart, from) || near(to, gone))) return []
     const wrong = others
       .filter(({ from, to }) => from < at && at < to)

@@ -26,6 +26,7 @@ export function holdCounted(
   fault: HostAction,
   terms: Pick<LeaseTerms, 'endsWithLease' | 'leaseMs' | 'revive'>,
 ): Promise<void> {
+  // Until the fault is injected, its end is estimated as its planned length from now.
   const end = (): number =>
     window.injectedAt === null ? now() + window.plannedEnd - window.plannedStart : window.plannedEnd
   return hold(
@@ -37,6 +38,8 @@ export function holdCounted(
       item: (_, until): HostFault => ({
         ...fault,
         id,
+        // With `endsWithLease` the node ends the fault on time by itself, even if it is too impaired to handle a
+        // request.
         endsAt: terms.endsWithLease ? Math.min(until, Math.ceil(end())) : until,
       }),
       counted: (node, { id: _, ...status }) => report({ machines: [{ node, ...status }] }),
@@ -45,8 +48,8 @@ export function holdCounted(
 }
 
 /**
- * Wraps the store so that it ignores counters of 0 until the fault ends. Only the final counters can show that the
- * fault did nothing, and a node may never report them.
+ * Wraps the store so that it ignores counters of 0 until the fault ends. A fault may act only late, and a node may
+ * crash before it reports its final counters. An early 0 would then wrongly prove that the fault did nothing.
  */
 const withFinalZeros = (store: ChaosTarget['machines']): Omit<ChaosTarget['machines'], 'inForce'> => ({
   put: async (...args) => {

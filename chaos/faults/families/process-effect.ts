@@ -32,9 +32,11 @@ export function processEffect(history: RunHistory, window: Window): FaultEffect 
   let alreadyDown = 0
   for (const node of compiled.targets) {
     const hit = record.hits?.find(other => other.node === node) ?? { node, at: from, until: gone }
-    // The supervisor reports whether there was a process to act on. Without that report, the other faults show it.
+    // `hit.pid` is the process on which the supervisor acted. It is null if there was none, and undefined without a
+    // report. In both cases another fault may have stopped the node already.
     const other = hit.pid === undefined || hit.pid === null ? downBy(history, window, hit) : undefined
-    // Another build, or a wiped node, also starts if the process has ended by itself. restarts.ts judges that exit.
+    // A replacement or a wipe starts a new process even if the old one had crashed, so the fault still takes effect.
+    // restarts.ts judges that crash.
     const startsAnyway = isFreshStart && crashesOf(history.record).some(exit => isBefore(exit, hit))
     const crash = crashes.find(exit => isBefore(exit, hit))
     const noProcess = hit.pid === null && !startsAnyway
@@ -73,14 +75,15 @@ const isBefore = ({ node, at }: NodeExit, hit: Hit): boolean => node === hit.nod
 function headAfterWipe(history: RunHistory, { node, at }: Hit): BlockRef | undefined {
   const start = history.events('start').find(each => each.node === node && each.event.at > at)?.event
   const next = timelineOf(history, node).processes.find(({ startedAt }) => startedAt > at)
-  // The event may be that of a process that ended before its first answer.
+  // After a wipe, Trellis holds back the node's traffic until its first answer, unless that hold `ranOut`. The event
+  // `start` must also be that of the process which answered, and not of one that ended before it could.
   const wasHeld = start?.data === 'wiped' && !start.ranOut && next && next.startedAt <= start.at
   return wasHeld ? required(next.answers[0], 'the first answer of', node).status.startedWith?.head : undefined
 }
 
 /**
- * Returns a message if the node still had a block of this run after its wipe. An older block may be among the files
- * that a wipe restores.
+ * Returns a message if the node still had a block of this run after its wipe. A block from before the run proves
+ * nothing, because it may be among the initial files that a wipe restores.
  */
 function whyNotWiped(history: RunHistory, hit: Hit): string | undefined {
   const head = headAfterWipe(history, hit)
@@ -137,9 +140,10 @@ function judgeTarget(kind: ProcessChange, history: RunHistory, window: Window, h
   const inside = rounds.filter(({ at }) => at > (record.hits ? hit.at : from) && at < until)
   const silent = inside.filter(round => round.silent.includes(node)).length
   const silence = `silent in ${silent} of ${plural(inside.length, 'round')}`
+  // The node's last status before the hit, and one after it, show whether another process runs.
   const digestOf = (list: typeof rounds) => list.findLast(({ digests }) => digests.has(node))?.digests.get(node)
   const first = digestOf(rounds.filter(({ at }) => at <= hit.at))
-  // Another build has to answer while it is in force.
+  // After `replace`, only a status from the time of the fault can be that of the other build.
   const last = digestOf(kind === 'replace' ? inside : rounds.filter(({ at }) => at >= (hit.until ?? gone)))
   const replaced = first && last ? first.pid !== last.pid || first.startedAt !== last.startedAt : null
   const successor = replaced ? 'another process runs' : 'no new process was seen'
@@ -174,6 +178,7 @@ function judgeTarget(kind: ProcessChange, history: RunHistory, window: Window, h
       return [false, `${line}, but a new one started after ${span(back - hit.at)} instead of ${span(due - hit.at)}`]
     return [true, `${line}, ${silence}`]
   }
+  // The supervisor has not named the process, so only the samples can show the effect.
   const wasSilent = inside.length === 0 ? null : silent > 0
   switch (kind) {
     case 'restart':

@@ -1,5 +1,5 @@
-// Shared code of the faults that end or stop processes. They have no lease, so the record names each target before the
-// fault hits it.
+// Shared code of the faults that end or stop processes. Unlike a link rule, such a fault has no lease and cannot safely
+// be injected again. So the runner records each target before it hits it.
 
 import type { ActionOptions } from '../../../api/control/node-action.ts'
 import { duration, milliseconds } from '../../../api/values/units.ts'
@@ -55,8 +55,8 @@ export function holdProcesses(
 const REFRESH_WITHIN_MS = 500
 
 /**
- * Records which blocks the nodes call final right before a crash. If a client syncs to disk one block late, only the
- * newest block shows that.
+ * Fetches the nodes' latest events right before a crash, so that the record has the last block which each called final.
+ * A client that syncs to disk one block late loses only that block, and the regular samples may not have seen it.
  */
 const refreshNodes = ({ net }: FaultRun, nodes: readonly string[]) =>
   Promise.allSettled(nodes.map(node => net.refresh(node, REFRESH_WITHIN_MS)))
@@ -77,6 +77,7 @@ export function holdDown(
     return processes.prolong(node, kills ? 'kill' : 'pause', old, until)
   }
   const { when } = compiled.fault
+  // A kill that must follow its event immediately has no time to fetch the events first.
   const isUrgent = when?.event !== undefined && when.delayMs === 0
   return holdProcesses(compiled, run, {
     beforeInject: kills && !isUrgent ? nodes => refreshNodes(run, nodes) : undefined,

@@ -17,7 +17,8 @@ export function comesAfter(later: CompiledFault, earlier: CompiledFault, all: re
 }
 
 /**
- * Returns whether the fault's targets stay on the release that it gives them. A wipe gives them a release when it ends.
+ * Returns whether the fault's targets stay on the release that it gives them. That is so for a fault without an end,
+ * and for a wipe, after which they start with that release.
  */
 const keepsRelease = (compiled: CompiledFault): boolean =>
   compiled.traits.release !== undefined && (isLasting(compiled) || compiled.traits.loses === 'chain')
@@ -32,6 +33,7 @@ export function targetsOn(
   const earlier = all.filter(other => keepsRelease(other) && comesAfter(compiled, other, all))
   return compiled.targets.filter(node => {
     const own = earlier.filter(({ targets }) => targets.includes(node))
+    // The last change of this node's release is the one that no other change follows.
     const last = own.find(each => own.every(other => !comesAfter(other, each, all)))
     return (last?.traits.release ?? nodes.find(({ name }) => name === node)?.release ?? 'previous') === release
   })
@@ -74,6 +76,7 @@ export function whyNotWithReleases(
   const unchanged = targetsOn(release, compiled, all, testnet)
   if (unchanged.length > 0)
     return `${listed(unchanged)} would already run the ${release} release: select other nodes, or start a new testnet`
+  // A change to the next release with a `duration` is a downgrade too, because the nodes return when it ends.
   if ((release === 'previous' || (!isLasting(compiled) && release === 'next')) && !releases.downgrade)
     return 'the releases do not promise a downgrade: add `downgrade: true` to `spec.releases`'
   const isFirstStage = compiled.fault.stage === undefined

@@ -38,7 +38,7 @@ export const cpuFault: FaultType<typeof schema, { readonly kind: 'cpu'; readonly
     needs: ['cpu'],
     leasesHostFault: true,
   }),
-  // The node may also be too slow to handle the request that lifts the limit.
+  // The node may also be too slow to handle the request that lifts the limit, so the lease ends with the fault.
   act: (compiled, run) =>
     holdCounted(compiled, run, compiled.fault.action, { endsWithLease: true, leaseMs: CPU_LEASE_MS }),
   effect: (_, window) =>

@@ -58,8 +58,8 @@ export const drawDamage = ({ chance, space }: FaultChoices): WrittenAction => ({
 })
 
 /**
- * Returns a kill of the same nodes. A node that ignored the errors then has to read what it wrote, and one that gave up
- * gets its restart.
+ * Returns a kill of the same nodes, to follow a fault under which their writes failed. A node that ignored the errors
+ * must then start from what is really on its disk, and one that stopped working gets the restart that it needs.
  */
 export const restartAfterFailedWrites: NonNullable<Variant['afterwards']> = (_, first) => ({
   ...first,
@@ -181,6 +181,7 @@ function callsEffect(window: Window, { full, errors, delayMs }: FailingDisk): Fa
   return byCounters(
     window,
     'disk',
+    // The last counter decides whether the fault took effect.
     mayFail ? ['delayedCalls', 'failedCalls'] : ['failedCalls', 'delayedCalls'],
     total =>
       [

@@ -36,6 +36,7 @@ export function powerLossClause({ windows }: RunHistory, { at = Infinity, nodes 
     .flatMap(({ record }) => record.hits ?? [])
     .filter(hit => hit.lost?.folders && hit.at <= at)
     .sort((one, other) => other.at - one.at)
+  // Blame the latest power loss that dropped something. Those of the nodes that the failure names take precedence.
   const atNamedNodes = nodes.flatMap(name => earlier.filter(({ node }) => node === name))
   const suspects = atNamedNodes.length > 0 ? atNamedNodes : earlier
   const { node, lost } = suspects.find(hit => hit.lost?.unsynced?.length) ?? suspects[0] ?? {}

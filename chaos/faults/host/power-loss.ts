@@ -35,7 +35,8 @@ const lossOf = ({ torn, folders }: Omit<z.infer<typeof schema>, 'stagger'>): Pow
 /** Draws the fields of a power loss for a search. */
 export function drawPowerLoss({ space, chance }: FaultChoices) {
   const isStrict = chance.is(0.3)
-  // Only a torn power loss changes the order in which the changes of a folder reach the disk.
+  // A torn write is drawn if the client promises to repair one. It is also drawn with `strict` folders, because only a
+  // torn power loss lets the changes of a folder reach the disk out of order.
   const isTorn = (space.repairsTornLogs || isStrict) && chance.is(0.7)
   return { powerLoss: { ...(isTorn && { torn: true }), ...(isStrict && { folders: 'strict' as const }) } }
 }

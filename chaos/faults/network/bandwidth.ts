@@ -41,8 +41,9 @@ export const bandwidthFault: FaultType<typeof schema, BandwidthAction> = {
   traits: ({ rate }) => ({ tests: consensusPromises, link: linkWith({ rate }) }),
   warnings: ({ fault: { action } }, { testnet: { blockIntervalMs, finality }, loadBytes, hasCompactRelay }) => {
     if (loadBytes === undefined) return []
-    // A transaction crosses the busiest link by itself, and again if its block is sent whole. With small blocks,
-    // simulated testnets of seven nodes use from a quarter of this (casper) to 1.4 times as much (websocket).
+    // A transaction crosses the busiest link once in gossip, and once more if its block is sent whole. With compact
+    // relay, only small blocks are. The estimate is rough: with small blocks, simulated testnets of seven nodes use
+    // from a quarter of it (the stack `casper`) to 1.4 times as much (the stack `websocket`).
     const crossings = 1 + (hasCompactRelay ? shareInSmallBlocks((loadBytes * blockIntervalMs) / 1_000) : 1)
     const emptyBytes = finality === 'none' ? EMPTY_BLOCK_BYTES_WITHOUT_VOTES : EMPTY_BLOCK_BYTES
     const needed = (emptyBytes * 1_000) / blockIntervalMs + crossings * loadBytes

@@ -101,6 +101,7 @@ function latencyEffect(history: RunHistory, window: Window<LatencyAction>): Faul
   const line = `the fastest blocks over these links took ${span(slow)}, ${span(calm)} before`
   const all = { ...figures, delayBeforeMs: calm, delayDuringMs: slow }
   const { action } = window.compiled.fault
+  // Jitter is a standard deviation, so nearly all packets get at least this delay.
   const leastDelayMs = action.delayMs - 2 * action.jitterMs
   const slowed = during.filter(delay => delay - calm >= leastDelayMs * VISIBLE_SHARE)
   // Reordered packets skip the delay.
@@ -125,7 +126,8 @@ function delays(
     const affected =
       sender && event.at >= from && event.at < to && linkUnder(compiled, sender.name, node).delayMs !== undefined
     const { madeAt, notBefore } = required(blocks.known.get(event.hash), 'block', event.hash)
-    // Light nodes fetch headers, and blocks made earlier were already in flight.
+    // A block counts only if it came over a delayed link, was made in this time, and went to a full node, because a
+    // light node only fetches headers. `madeAt` must be the earliest possible time, or the delay could seem too short.
     return affected && notBefore === madeAt && madeAt >= from && full.includes(node)
       ? [(event.receivedAt ?? event.at) - madeAt]
       : []

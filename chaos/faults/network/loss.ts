@@ -60,6 +60,7 @@ function lossEffect(_history: RunHistory, window: Window<LossAction>): FaultEffe
     const why = `${byteText(exposedBytes)} lost, nothing got through`
     return { holds: true, text: why, lines: [why], figures }
   }
+  // Where the lost packets were counted, the count decides. Otherwise they are estimated from the bytes.
   const packets = window.record.counters.flatMap(({ links }) => links).flatMap(({ lostPackets }) => lostPackets ?? [])
   if (packets.length > 0) {
     const lost = packets.reduce((sum, count) => sum + count, 0)

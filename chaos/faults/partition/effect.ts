@@ -51,10 +51,12 @@ export function partitionEffect(history: RunHistory, window: Window): FaultEffec
 function crossings(history: RunHistory, window: Window): { node: string; block: BlockFacts }[] {
   const { blocks, rounds, full, record } = history
   const { from, to } = window
-  // A block that crosses the cut of another fault says nothing about this one.
+  // A block has crossed only if it had no path under all faults together, and none under this fault alone. Otherwise it
+  // may have leaked through the cut of another fault, which says nothing about this one.
   const networks = [history.connectivity, history.connectivity.only(window.compiled)]
   const last = rounds.findLast(({ at }) => at > from && at < to - CLOCK_MS)
-  // Somebody else's network may have nodes that no rule names, so a block without a known maker counts too.
+  // A network that Trellis has not started may have nodes that it does not know, and that no link rule cuts. They may
+  // have made a block, so a block without a known maker counts there too.
   const isOpen = !can(record.testnet, 'members')
   const made = [...blocks.known.values()].filter(
     block =>
@@ -64,6 +66,8 @@ function crossings(history: RunHistory, window: Window): { node: string; block: 
   )
   return made.flatMap(block =>
     full.flatMap(node => {
+      // The node had the block when it reported its arrival, or at the latest when the last sample of the cut listed
+      // it.
       const isListed = last?.views.find(({ name }) => name === node)?.recent.includes(block.hash)
       const listedAt = isListed ? required(last?.answeredAt.get(node), 'the time of the answer of', node) : to
       const at = Math.min(block.arrivals.get(node) ?? to, listedAt)
@@ -71,6 +75,8 @@ function crossings(history: RunHistory, window: Window): { node: string; block: 
         networks.some(it => {
           const sourcesOf = (name: string) => it.reaching(name, Math.min(block.notBefore, at), at)
           if (block.maker) return sourcesOf(node).has(block.maker)
+          // If the maker is unknown, the block may have come from any node. So for each node that already had it, some
+          // node must be able to reach both that one and this one.
           return block.arrivals
             .entries()
             .every(([other, since]) => since > at || !sourcesOf(node).isDisjointFrom(sourcesOf(other)))

@@ -18,18 +18,21 @@ export function observedPartitionEffect(history: RunHistory, window: Window): Fa
   const from = window.from + SPELL_MS
   const to = window.to
   const result = (holds: boolean | null, text: string): FaultEffect => ({ holds, text, lines: [], figures: {} })
+  // These are the blocks that first appeared during the cut. `at` has one node of each side that got the block.
   const fresh = [...history.blocks.known.values()]
     .filter(({ seenAt, notBefore }) => Number.isFinite(notBefore) && seenAt > from && seenAt < to)
     .map(block => ({ ...block, at: sides.flatMap(side => side.find(it => (block.arrivals.get(it) ?? to) < to) ?? []) }))
   const shared = fresh.find(({ at }) => at.length > 1)
   if (shared) return result(false, `block ${shared.height} reached ${listed(shared.at)} across the cut`)
-  // A node that another fault has stopped takes no blocks either.
+  // A side whose nodes another fault has stopped would get no blocks even without the cut, and so proves nothing.
   const wasStopped = (node: string): boolean =>
     history.stops.some(it => it.node === node && it.from < to && it.to > from)
+  // This block stayed on one side, although it had the time to reach all nodes.
   const kept = fresh.find(({ seenAt }) => seenAt < to - SPREAD_MS)
   if (kept && !sides.some(side => side.every(wasStopped)))
     return result(true, `no block crossed the cut, from height ${kept.height} on`)
   if (sides.flat().some(wasStopped)) return result(null, 'another fault had stopped nodes meanwhile')
+  // A chain that needs votes and makes empty blocks also shows the cut by making no block at all.
   const isStill = fresh.length === 0 && to - from >= Math.max(SPREAD_MS, STILL_INTERVALS * blockIntervalMs)
   return isStill && finality === 'instant' && emptyBlocks
     ? result(true, `the chain stood still on every side for ${span(to - from)}`)

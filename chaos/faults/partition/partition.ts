@@ -85,7 +85,8 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
     tests: consensusPromises,
     link: { drop: true },
     splitsNetwork: true,
-    // If no block can pass the cut in either direction, its effect shows without counters of links.
+    // The effect of a full split shows in the blocks, so any site that can split the nodes will do. With one direction,
+    // a bridge or a ring, blocks still get through, and only the counters of link rules show the effect.
     needs: direction === 'both' && !UNDIRECTED.includes(shape) ? ['split'] : ['linkRules'],
     isolates: shape === 'isolate',
     mayFork: direction === 'both',

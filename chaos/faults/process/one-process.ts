@@ -52,8 +52,10 @@ export function processRules(
   const sides = sidesIn(fault)
   const { process, names } = fault.select ?? {}
   const isMixed = (list: readonly string[]): boolean => new Set(list.map(name => processIn(name) ?? process)).size > 1
+  // Without their processes, the two sides must name the same nodes, as in `[[validator-3], [validator-3/app]]`.
   const [first, second] = sides.map(side => side.map(nodeIn).sort().join())
   const { stagger: _, shape, groups: _groups, ...more } = Object(fault[kind]) as Record<string, unknown>
+  // Any further field must have its default: `wipe: false`, `how: process` or `direction: both`.
   const [unsupportedField] =
     Object.entries(more).find(([, value]) => ![undefined, false, 'process', 'both'].includes(value as never)) ?? []
   return [
@@ -121,6 +123,8 @@ export const oneProcessFault: Pick<
   testnetRules: ({ fault: { action, select }, selected }, { nodes }) => {
     const { process, kind } = action
     const named = nodes.filter(node => isNamed(process.nodes ?? select.names ?? select.groups, node))
+    // Each node that the fault names must have the process. If it names none and has selected none, any node can serve
+    // as the example in the message.
     let candidates = named
     if (named.length === 0 && selected.size === 0) candidates = [...nodes]
     const without = candidates.find(node => missingProcess(node, process))
@@ -196,7 +200,7 @@ function effectAt(history: RunHistory, window: Window<AimedAction>, node: string
       text: bytes > 0 ? `was cut off, and ${byteText(bytes)} were dropped` : 'had no traffic to drop',
     }
   }
-  // A shutdown may outlast the fault.
+  // Look for the event during the fault. That of a restart may come later, because a shutdown may outlast the fault.
   const [change] = history
     .events('process')
     .flatMap(({ node: at, event }) => (at === node && event.name === name ? event : []))

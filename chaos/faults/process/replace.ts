@@ -67,6 +67,7 @@ export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { rea
     ...(build.release && { searchKind: build.release === 'next' ? 'rollingUpgrade' : 'downgrade' }),
     staggerMs,
     ...(keep && { ends: 'never' }),
+    // A change of the build at a given height may be an upgrade, so the old build is allowed to halt there.
     ...(when?.height !== undefined && !build.release && { halt: { height: when.height } }),
   }),
   rules: (build, { duration }) => [

@@ -42,11 +42,12 @@ export async function runReorg(compiled: CompiledFault<ReorgAction>, run: FaultR
     await Promise.all(steps.map(step => step.finally(() => ended.abort())))
     run.report({ plannedEnd: Math.min(window.plannedEnd, window.liftedAt ?? window.plannedEnd) })
   } else {
-    // This is treated like an event that never came, so the run fails if earlier faults have split the network for
-    // good.
+    // The fault counts as one that could not begin, like one whose event never came. The run can then still fail, as it
+    // should if the nodes disagree because earlier faults have split the network for good.
     run.giveUp('the nodes did not agree on a block from which to fork')
   }
-  // Until they have the other branch, the losers must not lengthen their own.
+  // The losers must not lengthen their own branch, or the reorg would be deeper. So they may not produce the block
+  // right above its tip. The winning branch is longer, so they can produce again as soon as they have switched.
   const lost = window.reorg?.lost
   await producers.release(lost ? roles.losers : [], { from: (lost?.height ?? 0) + 2 }, run.onLasting)
 }
@@ -103,7 +104,8 @@ async function buildBranches(
   await producers.allow([...losers, ...winners], { to: reorg.fork.height })
   if (!(await until(() => window.injectedAt ?? undefined))) return
   await producers.allow(maker === undefined ? [] : [maker], { to: reorg.fork.height + depth })
-  // Where the difficulty adapts, the longer branch may have less work.
+  // Where the difficulty adapts, the longer branch may have less work, and the losers would not switch to it. The
+  // winners then add one block at a time until it has more.
   for (let to = reorg.fork.height + newBlocks; ; to++) {
     await producers.allow(winners, { to })
     const tips = await until(views => {

@@ -41,6 +41,7 @@ export function reorgEffect(history: RunHistory, window: Window<ReorgAction>): F
     stayed.push(node)
   }
   if (stayed.length === 0) return result(true, `${listed([...window.compiled.selected])} gave up ${built}`)
+  // Some losers are still on their branch. The fault has failed only if all other nodes have switched to it too.
   const last = history.rounds.at(-1)?.views ?? []
   return last.some(view => chainContains(history, view, lost) === false)
     ? result(true, `${listed(stayed)} kept a branch of ${built}`)

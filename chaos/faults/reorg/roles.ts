@@ -19,8 +19,8 @@ export const producersAmong = <N extends SelectableNode>(nodes: readonly N[]): N
   nodes.filter(({ weight = 0 }) => weight > 0)
 
 /**
- * Returns the nodes that give up their blocks: the selected ones, and the second heaviest producer if none of them
- * is one.
+ * Returns the nodes that give up their blocks. These are the selected ones. If none of them produces blocks, the
+ * producer with the second most weight joins them, so that the heaviest is left to build the longer branch.
  */
 export function losingSide<N extends SelectableNode>(selected: readonly N[], all: readonly N[]): N[] {
   if (producersAmong(selected).length > 0) return [...selected]

@@ -26,7 +26,7 @@ export function jumpEffect({ record, rounds }: RunHistory, { record: window, fro
   if (!jump) return effectOf(null, 'the record has no jump of the clocks')
   const aheadMs = aheadMsAt(record.timeJumps, jump.at)
   const later = rounds.filter(({ at }) => at > jump.at)
-  // Another fault may stop a node before it can confirm the jump.
+  // Only the nodes that answer after the fault must confirm the jump, because another fault may have stopped the rest.
   const answering = new Set(later.flatMap(({ at, digests }) => (at > to ? [...digests.keys()] : [])))
   const isAhead = (node: string): boolean =>
     later.some(({ digests }) => (digests.get(node)?.jumped?.aheadMs ?? 0) >= aheadMs)
@@ -48,7 +48,10 @@ export function jumpEffect({ record, rounds }: RunHistory, { record: window, fro
   return effectOf(true, `all clocks ${moved}; ${why}, so only Trellis shows that`)
 }
 
-/** Returns the chain time that lies in the middle of the period that the jump has skipped. */
+/**
+ * Returns the chain time in the middle of the period that the jump has skipped. A block with a later time was made with
+ * the new clock.
+ */
 const halfwayThrough = ({ at, byMs }: TimeJump, aheadMs: number): number => at + aheadMs - byMs / 2
 
 /** Returns the heads in these rounds that state when they were made, in the chain's time. */

@@ -37,6 +37,7 @@ export function jumpLengthMs({ byMs, to }: TimeJumpAction, chain: Chain, chainTi
   const entry = chain.calendar?.find(({ name }) => name === to)
   if (!entry) return byMs && Math.round(byMs)
   if (entry.lasts) return Math.ceil(entry.lasts + MARGIN_BLOCKS * chain.blockIntervalMs)
+  // The jump ends `LEAD` before the boundary. It must last at least a second, so a closer boundary is skipped.
   const arrival = chainTime + LEAD.blocks * chain.blockIntervalMs + LEAD.plusMs
   const boundary = nextBoundary(entry, { height: 0, time: arrival + SECOND_MS })
   return boundary && Math.floor(boundary.at - arrival)

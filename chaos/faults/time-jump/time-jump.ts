@@ -100,6 +100,7 @@ export const timeJumpFault: FaultType<typeof schema, TimeJumpAction> = {
     const failures = await announceJump(jump)
     if (failures.length > 0) return report({ failures })
     await pause(jump.at + 1 - now(), signal)
+    // The jump has happened. This only records the fault as in force for `LENGTH`.
     await hold({ targets: [], inject: async () => undefined, lift: async () => {} })
   },
   effect: jumpEffect,

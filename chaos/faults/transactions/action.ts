@@ -130,6 +130,7 @@ export function planGenerator(
   const trouble = ({ name, joins }: SelectableNode & { readonly joins?: unknown }): number => {
     const own = others.filter(({ targets }) => targets.includes(name))
     const ending = own.filter(({ traits }) => actsOnProcesses(traits))
+    // From the mildest to the worst: any fault, a stopped process, lost data, a stop without an end, and a late join.
     const levels = [
       own.length > 0,
       ending.length > 0,
@@ -140,6 +141,7 @@ export function planGenerator(
     return levels.findLastIndex(Boolean)
   }
   return {
+    // These nodes can run the generator. The least disturbed comes first.
     nodes: nodes
       .filter(({ role }) => role !== 'light')
       .toSorted((a, b) => trouble(a) - trouble(b))

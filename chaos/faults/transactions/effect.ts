@@ -114,6 +114,8 @@ function findMissedDraft(all: readonly FollowedDraft[], name: string): FollowedD
   for (const each of all) {
     const { fault, draft, result } = each
     if (result === undefined || result === 'succeeded' || result === 'answered') continue
+    // An `impossible` draft could not be made, for example because it needs the id of an object that was not created.
+    // `unanswered` is a query that got an error, which counts as a rejection.
     const isExplained = result === 'impossible' && labelsNeededBy(draft).some(label => turnedDown.has(label))
     if (isExplained || result === 'refused' || result === 'failed' || result === 'unanswered')
       turnedDown.add(draft.label)

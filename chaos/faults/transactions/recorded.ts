@@ -32,13 +32,14 @@ export function recordedAsFault(record: RunRecord, name: string, until: number):
     )
   const dueAt = new Map<number, number>()
   const possible = followDrafts(record).filter(({ at, result }) => at <= until && result !== 'impossible')
-  // A draft may refer to one of another fault.
+  // Keep only the drafts whose references were all sent too. These may belong to another fault.
   const { complete } = new References(possible.map(({ draft }) => draft))
   const sent = possible.filter(({ fault, draft }) => fault === name && complete.has(draft.label))
   const drafts = sent.map(({ at, draft, height }, index) => {
     const later = sent.slice(index, index + NEAR_DRAFTS).flatMap(other => other.height ?? [])
     const blockAt = seenAt.get(height ?? Math.min(...later))
     const own = blockAt === undefined || wasCut(at, blockAt) ? at : Math.min(blockAt - leadMs, until)
+    // A draft is never due before one that it refers to.
     const due = Math.max(own, ...labelsNeededBy(draft).map(label => dueAt.get(label) ?? 0))
     dueAt.set(draft.label, due)
     return { atMs: Math.max(0, Math.round((due - startedAt) / 100) * 100), draft }

@@ -33,6 +33,7 @@ function burstsEffect({ record }: RunHistory, { from, to }: Window): ShapeEffect
   const sends = sendsOf(record).filter(({ isReported }) => !isReported)
   const tried = sends.map(({ start }) => start)
   const accepted = sends.filter(({ outcome }) => outcome === 'ok').map(({ start }) => start)
+  // Each period begins with a burst of `burstMs`, and a pause fills the rest. The pause is checked without its edges.
   const least = Math.max(2, (2 * (record.workload?.rate ?? 0) * burstMs) / 1_000)
   const sizes: number[] = []
   for (let at = from; at + periodMs - burstMs <= to; at += periodMs) {

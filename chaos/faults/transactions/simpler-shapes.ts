@@ -1,6 +1,6 @@
 // Proposes milder forms of a `transactions` fault while a failure is shrunk. The fault's *shape* is the pattern of its
-// load, such as bursts or full blocks. A shape involves no chance, so it is kept together with the written transactions
-// until a run also fails without it.
+// load, such as bursts or full blocks. When the random transactions of a failed run become a written list, the fault
+// keeps its shape. Shrinking drops the shape only if a run also fails without it.
 
 import type { CompiledFault } from '../../model/network/link-rules.ts'
 import type { LoadShape } from '../../model/shapes.ts'

@@ -118,6 +118,7 @@ export const transactionsFault: FaultType<typeof transactionsSchema, Transaction
       return giveUp('no generator was prepared before the first fault: write it into the experiment')
     const endShape = shapeLoad(shape)
     try {
+      // The workload does the sending. This only waits for the fault's duration, and records that time.
       await hold({ targets: [], inject: async () => undefined, lift: async () => {} })
     } finally {
       endDrafts?.()

@@ -87,7 +87,8 @@ async function startTwin(
       if (height >= caughtUpAt + FOLLOWED_BLOCKS) return
       state = `it was at height ${height} of ${highest}, and had not followed ${FOLLOWED_BLOCKS} new blocks`
     } catch {
-      // Only a dormant twin accepts this. Its last process may still be ending.
+      // A twin without a status is probably dormant, so it is woken. That fails while it is starting or its last
+      // process is still ending, and the next turn tries again. `state` is only for the message at the deadline.
       state = await client.wakeTwin(Math.ceil(until), options).then(
         () => 'it did not stay up',
         error => `it gave no status (${reasonOf(error)})`,
@@ -99,6 +100,7 @@ async function startTwin(
 /** Ends a twin by restarting it, because its next process starts dormant. */
 async function stopTwin(net: LiveTestnet, node: string): Promise<void> {
   const client = net.clientOf(node)
+  // A dormant twin refuses this request. One that does not answer in time may be busy, and counts as running.
   const isRunning = (): Promise<boolean> =>
     client.faults({ signal: AbortSignal.timeout(ANSWER_WITHIN_MS) }).then(
       () => true,

@@ -26,8 +26,8 @@ export function twinsCut(
 }
 
 /**
- * Returns the default side of the twins. It has half of the other nodes, and enough validators to hold more than two
- * thirds of them, because a side that makes no blocks would not show that its twins sign.
+ * Returns the default side of the twins. It has half of the other nodes, and enough validators to have more than two
+ * thirds of all validators together with the twins. A side that makes no blocks would not show that its twins sign.
  */
 function usualSide(others: readonly SelectableNode[], twins: number): string[] {
   const validators = others.flatMap(({ name, role }) => (isProducer({ role }) ? [name] : []))

@@ -28,6 +28,8 @@ export async function beginUpgrade(compiled: Upgrade, net: LiveTestnet): Promise
   const deadline = deadlineOf(compiled, net, start)
   const { height, plan, command } = scheduleOf(action, net.testnet)
   const first = action.release ? firstToBegin(net) : undefined
+  // First the halt is scheduled: by another upgrade that this one waits for, by a vote on a plan, or by a command. A
+  // halt at a fixed height needs none of these.
   if (first !== undefined && first !== name) {
     await net.sampler.until(() => net.findStart(first)?.upgrade ?? net.findStart(first)?.failure, deadline, net.signal)
   } else if (plan !== undefined) {
@@ -38,6 +40,7 @@ export async function beginUpgrade(compiled: Upgrade, net: LiveTestnet): Promise
     const failure = await runHaltCommand(net, command, start)
     if (failure !== undefined) return failure
   }
+  // If this fault has scheduled nothing, its halt is at its own `height`, or else that of the upgrade which it follows.
   const before = net.findStart(first ?? when?.after?.fault)?.upgrade
   const upgrade = start.upgrade ?? (height && height !== before?.height ? { height } : before)
   if (!upgrade) return `${first} has not scheduled the halt`
@@ -79,8 +82,8 @@ export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {
       return undefined
     },
     inject: async (node, until) => (changesBuild ? await giveBuildForGood(run, node, until, action) : undefined),
-    // The run is over when this is called, so even a late node has had time to apply the plan. Only a pod returns to
-    // its own build.
+    // This is called at the end of the run, so even a late node has had time to apply the plan. `restore` affects only
+    // a pod, which returns to the build of its Testnet. Other nodes keep the new release.
     lift: async node => {
       if (plan !== undefined && run.window.injectedAt !== null) await noteAppliedPlan(run, node, plan)
       if (changesBuild) await processes.restore(node)
@@ -103,7 +106,8 @@ async function whyNoHalt(compiled: Upgrade, net: LiveTestnet, nodes: readonly st
   const { sampler, testnet, signal } = net
   const start = startOf(net, compiled.fault.name)
   const { height } = required(start.upgrade, 'the halt of fault', start.fault)
-  // A wiped node has already halted at this height before, for another upgrade.
+  // A node that was wiped syncs again, and halts at this height a second time. So a halt that belongs to another
+  // upgrade does not count.
   const isOwn = (halt: Halt): boolean => halt.height === height && (halt.fault ?? start.fault) === start.fault
   const halted = (): string[] => net.halts.filter(isOwn).map(({ node }) => node)
   const hasHalted = (): boolean => halted().some(node => nodes.includes(node))

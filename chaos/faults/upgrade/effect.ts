@@ -27,7 +27,7 @@ export function upgradeEffect(history: RunHistory, window: Window<UpgradeAction>
   const plan = history.record.starts?.find(({ fault }) => fault === record.fault)?.upgrade?.plan
   if (plan === undefined) return effect(true, story)
   const appliedAt = (node: string) => record.applied?.find(each => each.node === node)?.height
-  // A vote that ends in the block of its own plan makes the next block apply it.
+  // If the voting period ends exactly at the plan's height, the chain applies the plan one block later.
   const rightHeights: (number | undefined)[] = height === undefined ? [height] : [height, height + 1]
   const without = compiled.targets.filter(node => !rightHeights.includes(appliedAt(node) ?? height))
   if (without.length > 0) return effect(false, `the plan ${plan} was not applied on ${listed(without)}: ${story}`)

@@ -31,7 +31,7 @@ export async function passProposal(
 ): Promise<string | undefined> {
   const { signal, now, testnet } = net
   const sending = { signal, timeoutMs: SENDING_MS }
-  // Only the operators of the genesis are sure to have the deposit.
+  // A proposal needs a deposit, and only the accounts of the validators in the genesis are sure to have the funds.
   const proposer = testnet.nodes.find(({ weight }) => weight > 0)?.name ?? ''
   let sent: SentProposal | undefined
   while (!sent) {
@@ -39,7 +39,8 @@ export async function passProposal(
       const times = { blockIntervalMs: testnet.blockIntervalMs, withinMs: Math.max(0, deadline - now()) }
       sent = await leadingClient(net).proposeUpgrade({ plan, proposer, height, ...times }, sending)
     } catch (error) {
-      // After any other error the proposal may have been sent, or can never be.
+      // Only a temporary refusal is retried. After any other error the proposal may have been sent, so that a retry
+      // would make a second one, or it can never be sent.
       if (!reasonOf(error).includes(REFUSED_FOR_NOW) || signal.aborted || now() >= deadline)
         return `the plan ${plan} could not be proposed: ${reasonOf(error)}`
       await pause(testnet.blockIntervalMs, signal)
@@ -107,7 +108,8 @@ export async function noteAppliedPlan({ net, report }: FaultRun, node: string, p
       .clientOf(node)
       .appliedHeight(plan, { signal })
       .catch(() => undefined)
-    // A node that says 0 may be about to commit the block, so only its last answer counts.
+    // The height 0 means that the plan is not applied. The node may be about to commit that block, so 0 counts only in
+    // the last attempt.
     if (height === undefined || (height === 0 && attempt < REPEATS - 1)) continue
     report({ applied: [{ node, height }] })
     return

@@ -30,7 +30,8 @@ export async function runChange(compiled: Change, run: FaultRun): Promise<void> 
   report({ plannedEnd: deadline })
   const busy = changing.getOrInsert(net, new Set())
   const isBusy = (): boolean => targets.some(node => busy.has(node))
-  // A chain may jail a validator long after its absence.
+  // An `unjail` first waits until its targets are out of the set, because a chain may jail a validator long after its
+  // absence.
   const awaitsJail = (): boolean => fault.action.change === 'unjail' && Boolean(whyNotNow(compiled, net))
   if (awaitsJail()) {
     const jailing = net.sampler.until(() => !awaitsJail() || undefined, deadline, signal)
@@ -51,7 +52,8 @@ export async function runChange(compiled: Change, run: FaultRun): Promise<void> 
     const problem = await sendUntilShown(fault.name, { request, sender, deadline, isShown: () => isShown(node) }, run)
     busy.delete(node)
     const late = `the set did not show the change within ${span(withinMs)} (\`validator.within\`)`
-    // The set also shows that a member has left if it could not be added again, so that problem must be reported here.
+    // In a cluster such as etcd, a member that leaves is killed, removed, and started again as a new node
+    // (replace-member.ts). If the last step fails, the set still shows the change, so the problem is reported anyway.
     const isLeftDown = sender === 'member' && request.change === 'leave' && problem
     const message = isShown(node) ? isLeftDown : `${problem ?? 'the request was accepted'}, and ${late}`
     if (message && !signal.aborted) report({ failures: [{ node, message }] })
@@ -65,8 +67,9 @@ export async function runChange(compiled: Change, run: FaultRun): Promise<void> 
 async function sendUntilShown(fault: string, sending: Sending, run: FaultRun): Promise<string | undefined> {
   const { request, sender, deadline, isShown } = sending
   const { net, signal, now } = run
-  // Only a transaction can get lost. Votes are repeated anyway, and a member answers only when its cluster has stored
-  // the change.
+  // A request is sent again only if it is a transaction, which a node may lose from its mempool in a crash. The other
+  // senders (send.ts) need no second try: `all` repeat their votes anyway, and a `member` answers only when its cluster
+  // has stored the change.
   const isTransaction = sender === 'itself' || sender === 'another'
   for (;;) {
     const sentAt = now()

@@ -50,7 +50,8 @@ export const CHANGE_PERIODS = 2
  */
 export function takesEffectMs({ calendar = [], blockIntervalMs }: Pace, change: ValidatorChange): number {
   const periods = calendar.map(({ unit, every, lasts = 0 }) => {
-    // The time in jail is one of the waits.
+    // A period has `every`, and a wait has `lasts`. Waits delay only an `unjail`, because the time in jail is one of
+    // them.
     const length = every ?? (change === 'unjail' ? lasts : 0)
     return calendarLengthMs(unit, length, blockIntervalMs)
   })

@@ -27,6 +27,7 @@ const kindOf: Readonly<Record<ValidatorChange, string>> = {
 export function askedChanges<Change extends SetChange>(history: RunHistory, changes: readonly Change[]): Set<Change> {
   const { record, compiled, rounds, eras } = history
   const asked = new Set<Change>()
+  // Marks the node's first change of this kind within these heights that no other request has claimed.
   const accountFor = (name: string, kind: string, above: number, upTo: number): void => {
     const found = changes.find(
       each =>
@@ -38,8 +39,9 @@ export function askedChanges<Change extends SetChange>(history: RunHistory, chan
     )
     if (found) asked.add(found)
   }
-  // Nodes report a set together with the block before the set's first one. A slow answer may pair it with an older
-  // head.
+  // Returns the highest height at which a set that was known at this time can begin. That is usually the head plus 1,
+  // because a node reports the set of its next block. A slow answer may pair a set with an older head, so the recorded
+  // sets (`eras`) count too.
   const newestSetAt = (time: number): number =>
     Math.max(heightAt(rounds, time) + 1, ...eras.flatMap(({ at, fromHeight }) => (at <= time ? fromHeight : [])))
   const requests = [...compiled.values()].flatMap(({ fault, traits, targets }) => {

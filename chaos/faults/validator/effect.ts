@@ -34,7 +34,8 @@ export function shownChanges(
   { eras, testnet, faults }: Sampled,
 ): Map<string, ShownChange> {
   const [first] = eras
-  // A node that catches up reports the sets of the past, so only those above the newest known one can show the change.
+  // `earlier` is the newest set that was known when the change was asked for. Only the sets after it can show the
+  // change, because a node that catches up reports old sets again.
   const index = eras.findLastIndex(({ at }) => at <= since)
   const earlier = eras[index]
   const shown = new Map<string, ShownChange>()

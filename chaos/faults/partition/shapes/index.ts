@@ -54,6 +54,7 @@ export function cutOf(
     grudge: grudgeBetween(sides, action.direction),
     sides,
   })
+  // A cut of one link has no `sides`, because the judge would demand that they cannot reach each other in any way.
   const dealt = (sides: readonly (readonly string[])[]): Cut =>
     targets.length === 2 ? { grudge: grudgeBetween(sides, action.direction) } : between(sides)
   switch (action.shape) {

@@ -13,6 +13,7 @@ export const MIN_RING_NODES = 4
 export function majoritiesRing(nodes: readonly string[], rng: Rng): Grudge {
   const ring = shuffled(nodes, rng)
   const majority = Math.floor(ring.length / 2) + 1
+  // A node hears itself and `reach` neighbours on each side. With five nodes, that is one neighbour and three in all.
   const reach = Math.floor(majority / 2)
   return new Map(
     ring.map((node, position) => {
