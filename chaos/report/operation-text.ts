@@ -15,7 +15,8 @@ export function operationText(operation: Operation): string {
 
 /** Returns a line with time and node for each operation of the finding, or for `most` of them. */
 export function proofLines({ operations = [], at = 0 }: Pick<Finding, 'operations' | 'at'>, most = Infinity): string[] {
-  // A short list must not end before the operation that went wrong.
+  // The operation that went wrong is the last one that started by the time `at` of the finding. If it is not among the
+  // first `most` operations, the list shows the `most` that end with it.
   const end = Math.max(most, operations.findLastIndex(({ start }) => start <= at) + 1)
   const shown = operations.slice(0, end).slice(-most)
   return shown.map(operation => `${clockText(operation.start)} ${operation.node}: ${operationText(operation)}`)

@@ -73,8 +73,8 @@ export function causeSuffix({ cause, checked }: Finding): string {
 }
 
 /**
- * Returns the groups that have findings. If all safety findings passed but a chain was not checked for forks, their
- * title is only "Consistency".
+ * Returns the groups that have findings. If all safety findings passed but a chain was not checked for forks, that
+ * group is titled "Consistency", because ticks under "Safety" would suggest that forks were ruled out.
  */
 export function groupedFindings({
   findings,
@@ -89,7 +89,7 @@ export function groupedFindings({
     .filter(group => group.findings.length > 0)
 }
 
-/** What a run has not tested: a rule or a part of it, or nodes. */
+/** Something that a run has not tested: a rule, a part of a rule, or nodes that would join only after the run. */
 export interface UntestedPart {
   /** This check would have tested it. */
   readonly id: Finding['id']
@@ -115,8 +115,9 @@ export function untestedParts({
 }
 
 /**
- * Returns a text for each known bug, each remark, each gap that has no finding, each untested node, each blind spot,
- * the calendar, the releases and each payer.
+ * Returns the texts under "Remarks": the known bugs, the judge's remarks, the gaps that do not prevent a pass, the
+ * untested nodes, the blind spots, the boundaries of the calendar, the releases, and the user's accounts from which
+ * Trellis has spent.
  */
 export const remarkTexts = ({
   known = [],

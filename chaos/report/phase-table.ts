@@ -117,6 +117,8 @@ const producersOf = (phases: readonly PhaseFigures[]): string[] =>
 /** Returns one line for each fault of the file: `split: miner-0, miner-2 | miner-1, miner-3`. */
 export const targetTexts = ({ targets }: Pick<Verdict, 'targets'>): string[] =>
   [...Map.groupBy(targets, ({ fault, repetitionOf }) => repetitionOf ?? fault)].map(([name, all]) => {
+    // A repeated fault has one entry in `all` for each repetition. If the repetitions hit different nodes, the line
+    // counts the hits of each node: `kill, 5 times: a (3), b (2)`.
     const [first, other] = new Set(all.map(nodesText))
     if (all.length === 1) return `${name}: ${first}`
     if (other === undefined) return `${name}, ${all.length} times: ${first}`

@@ -43,7 +43,7 @@ async function withLiveLacks(session: Session, compiled: readonly CompiledFault[
   const ofHosts = new Map<string, Lacks>()
   await Promise.all(
     [...new Set(asked)].map(async node => {
-      // A node that does not answer is another problem.
+      // A node that does not answer is assumed to lack nothing. Its silence is reported elsewhere.
       const report = await processClients
         .get(node)
         ?.machine({ signal })
@@ -103,7 +103,10 @@ export const needsFinalBlock = (session: Session): boolean =>
   session.testnet.finality === 'reported' &&
   foreseeGaps(runOf(session), session.history()).some(({ id }) => id === 'fork')
 
-/** Returns the repeated checks whose first try has not succeeded. The judge cannot count those. */
+/**
+ * Returns a message for each repeated check whose first try, which comes before any fault, has not succeeded. Such a
+ * check can show nothing about the faults, so the run is refused.
+ */
 export const brokenChecks = ({ record, signal }: Session): string[] =>
   (record.checks ?? []).flatMap(({ name, problem, passes, misses: [miss] }) => {
     if (problem && !signal.aborted) return `${CANNOT_PASS}, because the check ${name} ${problem}; correct or remove it`

@@ -101,8 +101,9 @@ export class Recorder {
   /** The listeners get each new event, even one for which the record has no room. */
   readonly listeners = new Set<(event: RecordedEvent) => void>()
   /**
-   * The recorder calls this before an entry that shows the end of a process. What explains the end must be written
-   * first, because a journal can stop anywhere.
+   * The recorder calls this before an entry that shows the end of a process, so that the session can first record what
+   * explains that end, such as an evicted pod. If the runner dies between the two entries, the journal then does not
+   * show a crash that was none.
    */
   beforeProcessEnd = (): void => {}
   readonly #previous = new Map<string, StatusDigest>()
@@ -115,7 +116,10 @@ export class Recorder {
   readonly #journal: OpenJournal
   /** This recorder writes its observations into this part of the record. */
   readonly #observed: RunRecord | NonNullable<RunRecord['services']>
-  /** Rounds state the block interval, so they are read again once that has been measured. */
+  /**
+   * The observations are cached by the facts of the testnet. Rounds depend on the block interval, so they are derived
+   * anew when a measurement has replaced those facts.
+   */
   readonly #observations = new WeakMap<RunRecord['testnet'], Observations>()
   #interruptions: readonly Interruption[] = []
 
@@ -213,6 +217,8 @@ export class Recorder {
   event(node: string, event: NodeEvent): void {
     if (event.kind === 'exit' || event.kind === 'timeout') {
       const { previous, phases } = this.record
+      // A node also sends its stored events. Those from before this run, or before the previous round of a soak test
+      // ended, do not count.
       const since = previous?.endedAt ?? phases.find(({ phase }) => phase === 'steady-state')?.at ?? Infinity
       if (event.at < since) return
       const exit = exitSchema.safeParse(event).data
@@ -236,7 +242,8 @@ export class Recorder {
   }
 
   /**
-   * Records an alarm once. A node sends it again when its report has grown, on each new stream, and after a restart.
+   * Records an alarm once. A node sends the same alarm again on each new stream, after a restart, and when it has more
+   * lines of the report, such as a stack trace. A newer version replaces the recorded one.
    */
   #alarm(node: string, event: Alarm): void {
     const key = `${node} ${event.name}`
@@ -310,6 +317,8 @@ export class Recorder {
 
   #addStatusError(node: string, at: number, error: string): void {
     const all = this.#observed.statusErrors ?? []
+    // If the node has its maximum of errors, its oldest one makes room. If the whole list is full, the oldest of all
+    // does.
     const dropped = all.filter(other => other.node === node).at(-MAX_ERRORS_OF_NODE) ?? all.at(-MAX_NODE_ERRORS)
     this.#observe({
       kind: 'status-error',
@@ -323,6 +332,7 @@ export class Recorder {
     round: number,
     answers: readonly { readonly node: string; readonly at: number; readonly status: NodeStatus | null }[],
   ): RunRound {
+    // A new start time shows that the node's previous process has ended.
     if (answers.some(({ node, status }) => status && status.startedAt !== this.#previous.get(node)?.startedAt))
       this.beforeProcessEnd()
     if (this.#observed.samples.length + answers.length <= MAX_SAMPLES) {
@@ -330,6 +340,8 @@ export class Recorder {
         const digest = status && digestOf(status)
         const news = digest && this.#withoutKnown(node, digest)
         const ageMs = status?.ageMs ?? 0
+        // `at` is the time of the sidecar's last complete poll, but the validator set may come from a later one. So the
+        // set is dated by the arrival of the answer.
         const dated = news?.validators && ageMs > 0 ? { ...news, validatorsAt: at + ageMs } : news
         return this.#journal.packer.pack({ at, node, status: dated })
       })

@@ -65,8 +65,8 @@ export interface ChainOptions {
 export async function recordChain(options: ChainOptions): Promise<RunRecord> {
   const { signal } = options
   const ended = new AbortController()
-  // Node.js would keep the result of `AbortSignal.any` for as long as it has a listener, and with it the record of
-  // each run.
+  // The signal is forwarded by hand. Node.js keeps a signal from `AbortSignal.any` alive for as long as it has a
+  // listener, and the listeners refer to the record. A long series of runs would then keep all its records in memory.
   const onAbort = (): void => ended.abort(signal?.reason)
   if (signal?.aborted) onAbort()
   signal?.addEventListener('abort', onAbort)
@@ -90,7 +90,8 @@ async function recordPhases(options: ChainOptions, ended: AbortController): Prom
   const { shared } = session
   const { previous } = options
   if (previous) session.recorder.set({ previous })
-  // A later round of a soak is not refused, because that would hide why a chain that was healthy no longer is.
+  // A later round of a soak test is not refused for gaps. If the chain has stopped finalizing, for example, that would
+  // look like a gap, and a refusal would hide the failure.
   const refusesGaps = !options.showsGaps && !previous
   session.enter('preflight', 'every node to answer', null)
   await preflight(session, refusesGaps ? gapProblems(session) : [])
@@ -135,8 +136,8 @@ async function recordPhases(options: ChainOptions, ended: AbortController): Prom
 }
 
 /**
- * Refuses the run if there are problems. A run that has already failed goes on, because a refusal leaves no verdict and
- * no logs.
+ * Refuses the run if there are problems. A crash or a fork may be their real cause, so it first takes one more round of
+ * samples. A run that has already failed goes on, because a refusal leaves no verdict and no logs.
  */
 async function refuseUnlessFailed(session: Session, problems: readonly string[]): Promise<void> {
   if (problems.length === 0) return

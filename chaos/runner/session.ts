@@ -60,8 +60,8 @@ export class Session implements LiveTestnet {
   /** Lifts all faults and ends the run. */
   readonly abort: (reason: string) => void
   /**
-   * Maps a node to whether it is a learner. A learner has left a validator set whose members alone serve transactions
-   * and reads.
+   * Maps a node to whether it is a learner. In a cluster such as etcd, a member that leaves the validator set becomes a
+   * *learner*, which follows the log but serves no transactions or reads. The workload does not use such a node.
    */
   readonly #isLearner = new Map<string, boolean>()
   /** Leases need to know these facts about the nodes. */
@@ -180,7 +180,10 @@ export class Session implements LiveTestnet {
     if (this.experiment.heal.steps) this.#setHealLimit(this.experiment)
   }
 
-  /** Returns the longest time that a fault of open length, such as a reorg, has lasted so far. */
+  /**
+   * Returns the longest time that any fault without a fixed duration has lasted so far. A reorg is such a fault: it
+   * cuts the network until the branches are long enough.
+   */
   get measuredCutMs(): number {
     const lengths = this.record.windows.flatMap(({ fault, injectedAt, liftedAt }) => {
       const isOpenEnded = this.compiled.some(each => each.fault.name === fault && hasOpenLength(each.fault))
@@ -320,19 +323,21 @@ export class Session implements LiveTestnet {
   }
 
   /**
-   * Returns whether the node is stopped by a fault, is not back after one, has halted for an upgrade, or has not joined
-   * yet.
+   * Returns whether the node is not expected to answer: it is stopped by a fault, is not back after one, has halted for
+   * an upgrade, or has not joined yet. `silent` has the nodes that did not answer in the last round.
    */
   isStopped(node: string, silent: ReadonlySet<string> = this.#silent): boolean {
     if (this.recorder.newcomers.isAwaited(node) || this.#isHalted(node)) return true
     return this.compiled.some(compiled => {
       const window = this.record.windows.find(({ fault }) => fault === compiled.fault.name)
+      // A fault such as a failing disk leaves the process running, so it counts only while its target is silent.
       if (compiled.traits.impairs === 'work')
         return Boolean(window?.injectedAt) && compiled.targets.includes(node) && silent.has(node)
       if (!actsOnProcesses(compiled.traits)) return false
       const hit = window?.hits?.find(other => other.node === node)
       if (!hit) return false
-      // Another build runs as soon as its process has answered.
+      // A fault that replaces the build stays in force while the other build runs. The node is back as soon as a
+      // process that started after the hit has answered.
       const isBack = compiled.traits.process === 'replace' && (this.#starts.get(node) ?? 0) >= hit.at
       return (hit.until === null && !isBack) || silent.has(node)
     })
@@ -386,6 +391,7 @@ export class Session implements LiveTestnet {
     if (isNew) this.noteImages()
     for (const node of [...silent, ...this.#silent]) this.#mayHaveEnded.add(node)
     if (this.#mayHaveEnded.size > 0 && this.now() - this.#exitsAt >= EXITS_MS) void this.pollExits(this.#mayHaveEnded)
+    // A round has only the nodes or only the services, so the silent ones of the other kind stay in the set.
     this.#silent = new Set([...this.#silent.difference(digests), ...silent])
     this.halts = haltsOf(this.record, this.compiled)
   }

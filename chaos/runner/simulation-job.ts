@@ -20,7 +20,10 @@ export interface SimulatorCalls {
   simulate(job: SimulationJob): Promise<number>
 }
 
-/** The simulator only notifies, because the id of a call would use up random numbers of the run. */
+/**
+ * The simulator sends only notifications to its parent, and makes no calls. A call needs a random id, and drawing that
+ * would change the random numbers of the simulated run.
+ */
 export interface SimulationListener {
   /** Says that the job has begun, or that virtual time has moved on. */
   alive(): void

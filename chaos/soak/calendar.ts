@@ -32,6 +32,7 @@ export function extendWay(way: SoakedWay | undefined, history: RunHistory): Soak
   const { from, to: reached, crossings } = way ?? { from: start, to: start, crossings: {} }
   const counts = (history.record.testnet.calendar ?? []).map(entry => {
     const before = lastBoundary(entry, start)
+    // The last boundary before this round fell between two rounds if the previous round had not reached it.
     const between = before && !hasReached(reached, before) ? 1 : 0
     const inside = crossingsOf(history).filter(({ boundary }) => boundary.name === entry.name).length
     return [entry.name, (crossings[entry.name] ?? 0) + between + inside]
@@ -52,7 +53,7 @@ function distanceTo(entry: CalendarEntry, { from, to, crossings }: SoakedWay): n
 
 /**
  * Returns the name of the nearest entry that the soak would not reach within `leftMs`. Entries that count blocks are
- * left out.
+ * left out, because a jump of the clocks does not bring them nearer.
  */
 export function entryBeyond(calendar: readonly CalendarEntry[], way: SoakedWay, leftMs: number): string | undefined {
   const beyond = calendar.filter(entry => entry.unit === 'ms' && distanceTo(entry, way) > leftMs)

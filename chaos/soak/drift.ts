@@ -11,8 +11,9 @@ export const MAX_DRIFT_POINTS = 120
 /** A trend needs this many points. It leaves out the first third, in which caches fill, and needs four of the rest. */
 export const MIN_DRIFT_POINTS = 6
 /**
- * A marked change is at least a `share` of the first value. It also exceeds `least`: what the measurement cannot
- * resolve, or what a runtime takes in one step. The order is that of the reports.
+ * A change is *marked* if it is at least a `share` of the figure's first value, and at least `least` in the figure's
+ * unit. Anything below `least` is within the error of the measurement, or is one ordinary step, as when a runtime
+ * enlarges its heap. The reports list the figures in this order.
  */
 const MARKED_CHANGE: Readonly<Record<DriftFigure, { readonly share: number; readonly least: number }>> = {
   memory: { share: 0.25, least: 32 * 2 ** 20 },
@@ -89,12 +90,14 @@ function driftIn(figure: DriftFigure, node: string | undefined, points: readonly
   const { share, least } = MARKED_CHANGE[figure]
   const marked = Math.max(share * Math.abs(first), least)
   const warmMs = (warm.at(-1)?.at ?? 0) - (warm[0]?.at ?? 0)
+  // `trend.low` is the smallest slope that fits the points, so even that slope must add up to a marked change.
   const hasGrown = trend.low * warmMs >= marked
-  // After a step, or when a cache is full, the last third rises much more slowly than the figure did on average.
+  // A figure that has jumped once, or a cache that has filled up, does not keep growing. It *levels off* if even the
+  // steepest slope that fits the last third is less than half of the slope since the first third.
   const meanSlope = (last - levelOf(middle.slice(0, LEVEL_POINTS))) / warmMs
   const levelsOff = (trendOf(late)?.high ?? 0) < Math.max(trend.slope, meanSlope) / 2
   if (hasGrown && !levelsOff) return { ...about, perHour, course: 'grows' }
-  // The values of a noisy figure differ by chance, so all of the last rounds must lie beyond the mark.
+  // The values of a noisy figure differ by chance, so each of the last points must show a marked change.
   const ending = late.slice(-LEVEL_POINTS).map(({ value }) => value - first)
   if (ending.every(change => change >= marked)) return { ...about, perHour, course: 'rose' }
   return { ...about, perHour, course: ending.every(change => change <= -marked) ? 'fell' : 'steady' }

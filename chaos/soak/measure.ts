@@ -31,7 +31,8 @@ export interface RoundMeasure {
 }
 
 /**
- * Returns the figures of a round. It has none unless its network has healed. The usage of the `spare` node is left out.
+ * Returns the figures of a round, or none if its network has not healed. The usage of the `spare` node is left out,
+ * because the faults keep restarting it.
  */
 export function measureRound(history: RunHistory, spare: string | undefined): RoundMeasure[] {
   const heal = healOf(history)
@@ -68,7 +69,10 @@ export function endOfRound(history: RunHistory): PreviousRound {
   }
 }
 
-/** Returns the nodes whose usage is followed. The groups take turns, so that each is among the first. */
+/**
+ * Returns the nodes whose usage is followed. It takes the first node of each group, then the second of each, and so on,
+ * so that a large group does not use up all places.
+ */
 function soakedNodes({ record: { testnet } }: RunHistory, spare: string | undefined): string[] {
   const others = testnet.nodes.filter(({ name }) => name !== spare)
   return [...Map.groupBy(others, ({ group }) => group).values()]
@@ -117,8 +121,8 @@ function blockTimeIn(history: RunHistory, calm: TimeSpan): RoundMeasure[] {
 }
 
 /**
- * Measures how long a restarted client took until it answered. If its data was wiped, it measures until the client had
- * the newest blocks.
+ * Measures how long a restarted client took until it answered. If its data was wiped, it measures the time until the
+ * client had caught up, divided by the height that it had to sync.
  */
 function returnTimes(history: RunHistory): RoundMeasure[] {
   const { stops, launches, rounds } = history

@@ -25,9 +25,9 @@ export interface RoundDraft {
 }
 
 /**
- * Returns the node that the faults hit: the last full node, or else the last of the lightest validators. So the other
- * nodes keep their processes and their leaks, and the times of its restarts and syncs are comparable. It returns
- * undefined for a single node.
+ * Returns the node that the faults hit: the last full node, or else the last of the lightest validators. It is always
+ * the same node, so the times of its restarts and syncs are comparable. And the other nodes are never restarted, so a
+ * leak in them has hours to show. It returns undefined for a single node.
  */
 export function spareNodeOf({ nodes }: TestnetFacts): string | undefined {
   const present = nodes.filter(({ joins }) => !joins)
@@ -39,7 +39,7 @@ export function spareNodeOf({ nodes }: TestnetFacts): string | undefined {
   return present.length > 1 ? spare?.name : undefined
 }
 
-/** Returns the faults that come in turns, beginning with the two that measure a time. */
+/** Returns the faults that come in turns. `faultDueIn` relies on the first two being `restart` and `wipe`. */
 export const regularFaults = ({ validatorChanges = [] }: TestnetFacts): MildFaultName[] => [
   'restart',
   'wipe',
@@ -59,11 +59,14 @@ export function faultDueIn(state: SoakState, leftMs: number): MildFaultName | un
   const [restart, wipe, ...others] = regularFaults(testnet)
   if (roundsAfterFirst % 3 === 0) return restart
   if (roundsAfterFirst % 3 === 1) return wipe
+  // `turn` counts the third rounds. Every other one jumps the clocks, if the calendar has an entry that the soak would
+  // not reach otherwise. A spare validator that the chain has removed from the set is unjailed next.
   const turn = Math.floor(roundsAfterFirst / 3)
   const mayJump = !skipped.jump && way !== undefined && entryBeyond(testnet.calendar ?? [], way, leftMs) !== undefined
   if (mayJump && turn % 2 === 0) return 'jump'
   if (isOutOfSet(state) && testnet.validatorChanges?.includes('unjail') && !skipped.unjail) return 'unjail'
-  // A fault that has not come yet goes first, since jumps take turns away.
+  // The other faults rotate. Jumps take some of the turns, so that the rotation alone could skip a fault forever. One
+  // that has never run therefore goes first. A change of validators is counted by its stage `leave`.
   const timesOf = (name: MildFaultName): number => state.faults[name === 'change of validators' ? 'leave' : name] ?? -1
   const open = others.filter(name => !skipped[name])
   return open.find(name => timesOf(name) < 0) ?? open[turn % open.length]

@@ -85,6 +85,8 @@ export function afterRound(state: SoakState, round: JudgedRound, history: RunHis
     faults: withCounts(state.faults, faults, verdict.result === 'inconclusive' ? 0 : 1),
     doubted: verdict.result === 'inconclusive' ? [...state.doubted, round].slice(-MAX_KEPT) : state.doubted,
     unjudgedMs:
+      // `countsFrom` is the end of the previous round. The time from there until this round began is unjudged, and so
+      // is the round itself if it was inconclusive.
       state.unjudgedMs + (verdict.result === 'inconclusive' ? history.ended : history.began) - history.countsFrom,
     passes: withPasses(state.passes, verdict.findings),
     kept: {

@@ -49,6 +49,7 @@ export function judgeSoak(state: SoakState, now: number, isRunning: boolean): Ve
     ...soakFindings,
   ]
   const growth = growthTexts(drift)
+  // A gap of one round is dropped if the soak has a finding on that rule, as from another round. Accepted gaps stay.
   const gaps = kept.gaps?.filter(({ id, status }) => status === 'accepted' || findings.every(other => other.id !== id))
   const remarks = [
     ...growth.map(text => ({ id: 'drift' as const, text })),
@@ -124,7 +125,8 @@ function checkBlockTime({ series, testnet }: SoakState): Finding | undefined {
   const points = pointsOf('blockTime')
   if (points.length < MIN_DRIFT_POINTS || !testnet.emptyBlocks || testnet.blocks === 'leader') return undefined
   const { early, late } = detrendedThirds(points)
-  // A young chain may be faster than its interval.
+  // The baseline is the block time in the first third, but at least the chain's block interval. A young chain may be
+  // faster than its interval, and slowing down to that is no failure.
   const allowedMs = Math.max(meanOf(early), testnet.blockIntervalMs) / USUAL_PACE
   const isSlower = (times: readonly number[]): boolean =>
     ratioTest(meanOf(times) / allowedMs, early, times) < FAILS_BELOW

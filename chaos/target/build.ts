@@ -7,6 +7,7 @@ import { NodeClient } from './node-client.ts'
 import { remoteExec } from './remote-exec.ts'
 import type { ChaosTarget, FaultStore } from './target.ts'
 
+/** The fields of a target that `buildTarget` derives from the nodes. */
 type FromNodes =
   | 'nodes'
   | 'lacksOf'

@@ -119,7 +119,10 @@ export class NodeClient {
     return this.#stream.ended
   }
 
-  /** Returns a status that the node has made during this call. */
+  /**
+   * Returns a status that the node has made during this call. It asks over the stream of `follow` if that is open, and
+   * otherwise with a request of its own.
+   */
   async status(options: NodeCallOptions): Promise<NodeStatus> {
     const { signal, timeoutMs = CALL_TIMEOUT_MS } = options
     const endsAt = performance.now() + timeoutMs
@@ -137,7 +140,7 @@ export class NodeClient {
     if (this.#isPolled) await this.#public('GET', '/status?fresh=true', options)
   }
 
-  /** Returns the link rules that are in force. */
+  /** Returns the link rules that are in force. The methods below call one such rule a *row*. */
   async faults(options: NodeCallOptions): Promise<readonly FaultStatus[]> {
     return faultsSchema.parse(JSON.parse(await this.#admin('GET', '/v1/faults', options))).faults
   }
@@ -220,7 +223,7 @@ export class NodeClient {
     await this.#admin('DELETE', `/v1/maintenance/${encodeURIComponent(id)}`, options)
   }
 
-  /** Makes a dormant twin run until that time. */
+  /** Makes a twin, which is a second node with a validator's key and is otherwise stopped, run until that time. */
   async wakeTwin(until: number, options: NodeCallOptions): Promise<void> {
     await this.#admin('PUT', '/v1/twin', options, { until })
   }
@@ -285,7 +288,10 @@ export class NodeClient {
       .map(({ parents: [parent = ''], ...block }) => ({ ...block, parent }))
   }
 
-  /** Returns the result for each item, with as few requests as their limits allow. All items have the same length. */
+  /**
+   * Returns the result for each item, with as few requests as their limits allow. The items must all have the same
+   * length, because the first one decides how many fit into a request.
+   */
   async batch<Kind extends BatchKind>(kind: Kind, items: readonly string[], options: NodeCallOptions) {
     const fitting = Math.floor(MAX_BATCH_BYTES / JSON.stringify(items.slice(0, 1)).length)
     const results: BatchResult<Kind>[] = []

@@ -74,7 +74,8 @@ export class NodeStream {
    */
   async status(withinMs: number, signal: AbortSignal): Promise<StatusReply | undefined> {
     signal.throwIfAborted()
-    // An overdue reply would be too old, and its connection may be dead although the node is back.
+    // The stream is not used while the reply to an earlier request is overdue. That reply would be older than this
+    // call, and the connection may be dead although the node is back. Nor is it used if the node's address has changed.
     if (this.#onReply || this.#wasGarbled || this.#upgraded?.url !== this.#endpoint.statusUrl) return undefined
     const { promise, resolve, reject } = Promise.withResolvers<StatusReply | undefined>()
     const onAbort = (): void => reject(signal.reason)
@@ -110,7 +111,8 @@ export class NodeStream {
     const { statusUrl, request = requestText } = this.#endpoint
     const url = new URL('/v1/events', statusUrl)
     if (kinds) url.searchParams.set('kinds', kinds)
-    // If an earlier connection broke before its first event, any stored event may be new.
+    // Without a known id, the node sends only future events, and with `after=0` all that it stores. That is also needed
+    // if an earlier connection broke before its first event, because the events since then would be missed.
     const after = this.#lastId ?? (history || this.#wasOpen ? '0' : undefined)
     if (after) url.searchParams.set('after', after)
     const onOpen = (socket?: Duplex): void => {
@@ -146,6 +148,8 @@ export class NodeStream {
     const known = this.#lastId
     // Ids are `<start of the process>-<number>`: when the process changed, the last events of the old one are lost.
     if (known !== undefined && id !== undefined && id.split('-')[0] !== known.split('-')[0]) onGap?.()
+    // An unreadable event is a gap too. The node's notice that it has dropped old events counts only if this stream has
+    // had an event before, because otherwise those are from before the stream.
     const event = name === 'gap' ? undefined : readNodeEvent(data)
     if (event) onEvent(event)
     else if (name !== 'gap' || known !== undefined) onGap?.()

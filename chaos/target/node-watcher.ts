@@ -80,7 +80,8 @@ export class NodeWatcher {
     const ask = async (target: PollTarget): Promise<[string, StatusAnswer][]> => {
       const withinMs = Math.min(options.withinMs, leftMs())
       const client = this.#followed.get(`${key}/${target.name}`)?.client
-      // A listener may not have the address of a replaced pod yet.
+      // The stream's client is used only if it has the target's address. After a pod was replaced, it may still have
+      // the old one.
       const current = client?.endpoint.statusUrl === baseUrl(target) ? client : undefined
       return withinMs > 0 ? [[target.name, await askNode(target, { ...options, withinMs }, current)]] : []
     }

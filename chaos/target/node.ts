@@ -59,7 +59,10 @@ export interface NodeStore<Item extends LeasedItem, Status = FaultStatus> {
    */
   // biome-ignore lint/suspicious/noConfusingVoidType: most stores return nothing
   put(item: Item, options: NodeCallOptions): Promise<Status | undefined | void>
-  /** Ends the item if it is in force, and returns its last counters. The run counts it as in force until `liftedAt`. */
+  /**
+   * Ends the item if it is in force, and returns its last counters. `liftedAt` is the time until which the run relies
+   * on the item, so that the store can report a lease that lapsed before then.
+   */
   end(id: string, options: NodeCallOptions & { readonly liftedAt?: number }): Promise<Status | undefined>
   /** Returns the ids in force. An earlier run may have left some. */
   inForce(options: NodeCallOptions): Promise<readonly string[]>

@@ -116,8 +116,8 @@ export class Processes {
   }
 
   /**
-   * Returns a function that gives `until` plus the time that has passed since this call. A fault may have to wait for a
-   * slow shutdown, and that wait must not shorten it.
+   * Returns a function that gives `until` plus the time that has passed since this call. A change may wait in the queue
+   * behind a slow shutdown. If a kill of 10 s waits there for 8 s, it must still last 10 s, and not 2 s.
    */
   #shiftedEnd(until: number): () => number {
     const askedAt = this.#now()

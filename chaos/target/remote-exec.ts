@@ -42,7 +42,8 @@ export const remoteExec =
         method: 'POST',
         headers: { 'content-type': 'application/json', authorization: `Bearer ${endpoint.adminToken}` },
         body: JSON.stringify({ words, env, timeoutMs, mergesOutput, maxChars }),
-        // The server may be closing an idle connection just now.
+        // The request gets a new connection. The server may close a reused one just now, and the request is not
+        // retried.
         agent: false,
         signal,
         withinMs: LOST_AFTER_MS,

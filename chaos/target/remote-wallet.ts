@@ -9,8 +9,8 @@ import { reasonOf } from './reason.ts'
 import { remoteGenerator } from './remote-generator.ts'
 
 /**
- * A call may take several requests to the client. Their own time limits should end first, because the wallet then still
- * returns the ids of the transactions.
+ * For one call, the wallet may make several requests to its client. This limit is meant to be longer than theirs: if
+ * one of them times out, the wallet still answers with the ids of the transactions, which would otherwise be lost.
  */
 const CALL_WITHIN_MS = 15_000
 const BUSY = 503
@@ -40,6 +40,7 @@ export function remoteWallet(endpoint: NodeEndpoint): Wallet {
     cursors: accounts => call('cursors', walletCalls.cursors.result, accounts, accounts.length),
     send: request =>
       call('send', walletCalls.send.result, request, request.orders.length).catch(error => {
+        // Only if the call has not reached the wallet is it certain that no transaction was sent.
         if (!wasNotDelivered(error)) throw error
         return request.orders.map(() => ({ kind: 'unsent' as const, reason: reasonOf(error) }))
       }),

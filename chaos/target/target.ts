@@ -89,7 +89,8 @@ export interface Commands {
   /** Returns the URLs under which the commands reach the node. */
   urlsOf(node: string): readonly string[]
   /**
-   * The fastest lines of a command's output arrive within this time. It is set where commands may have another clock.
+   * The fastest lines of a command's output arrive within this time. It is set where commands may run on a machine with
+   * another clock, and bounds the error with which their times are converted to the runner's clock.
    */
   readonly outputDelayMs?: number
   /** This text tells the user why a command may reach its timeout at this site. */

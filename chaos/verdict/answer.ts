@@ -116,7 +116,8 @@ export interface Miss extends TimeSpan {
 
 /**
  * Returns the answer on a missed time limit. It is a broken promise, unless a late machine or an interruption accounts
- * for the miss.
+ * for the miss. If a limit of 30 s was missed by 4 s, for example, it is only a doubt if they took at least 4 s of that
+ * time. Such a doubt stays open if the span reaches to the last samples.
  */
 export function missedLimit(
   history: RunHistory,
@@ -129,6 +130,7 @@ export function missedLimit(
     ? { ...plain, text: `${plain.text}; ${alone.node} had no peers for ${span(alone.ms)}` }
     : plain
   const lostMs = lateMs(history, time, node)
+  // Lateness alone does not explain the miss, but it may together with the time that interruptions have taken.
   if (lostMs === 0 || lostMs < missedMs) {
     const spares: Miss['canSpare'] =
       canSpare ?? ((taken, part) => node !== undefined && !taken.has(node) && othersSuffice(history, taken, part))
@@ -137,7 +139,8 @@ export function missedLimit(
       ? excusedBy(excused.by, statement, time.to >= history.lastRoundAt)
       : fails('promise', { premises: [], arose: { ...time, to: time.to - missedMs }, ...statement }, isOpen)
   }
-  // The lateness leaves a doubt, but a quieter machine would not shorten the client's wait before it dials again.
+  // Lateness explains the miss. But if a node was without peers for even longer, the doubt names that cause. The advice
+  // to use a quieter machine would not help a client that waits long before it dials its peers again.
   if (alone && alone.ms > lostMs) return doubts('no-peers', statement, time.to >= history.lastRoundAt)
   const text = `${statement.text}, but ${latenessText(lostMs)}`
   return doubts('late-machine', { ...statement, text }, time.to >= history.lastRoundAt)
@@ -173,13 +176,15 @@ interface MissCount extends Pick<Miss, 'from' | 'node'> {
 }
 
 /**
- * Returns the answer on a count of misses since a time after the faults. Fewer than the limit may be chance. More may
- * still be made up for until `heal.within` is over.
+ * Returns the answer on a count of misses since a time after the faults, such as the turns that a validator has missed.
+ * A count below the limit may be chance, so it is only a doubt. From the limit on it is treated as a missed time limit,
+ * which stays open until `heal.within` is over, because the node may still recover.
  */
 export function missedCount(history: RunHistory, misses: MissCount, said: string | Statement): Answer {
   const { from, node, count, limit, certain = count } = misses
   if (count < limit) return doubts('too-short', said)
   const to = history.lastRoundAt
+  // This converts the count into a time. With 8 misses and a limit of 6, a quarter of the span was beyond the limit.
   const missedMs = (to - from) * (1 - limit / certain)
   return missedLimit(history, { from, to, node, missedMs, isOpen: to < history.deadline }, said)
 }

@@ -61,6 +61,8 @@ export function boundaryClause(history: RunHistory, { at, nodes: [node] = [] }: 
   if (at === undefined || !calendar) return ''
   const position = positionAt(history, at)
   const ownHead = history.rounds.findLast(round => round.at <= at)?.digests.get(node ?? '')?.head
+  // A boundary counts if it is within `BOUNDARY_BLOCKS` of the chain's position, in either direction. The node's own
+  // head is tried too, because the node may be stuck at a boundary that the chain has long passed.
   const [boundary] = [position, ...(ownHead ? [{ ...position, height: ownHead.height }] : [])].flatMap(place =>
     nextBoundaries(calendar, movedBy(place, -BOUNDARY_BLOCKS - 1, blockIntervalMs), blockIntervalMs).filter(
       next => msUntil(next, place, blockIntervalMs) <= BOUNDARY_BLOCKS * blockIntervalMs,
@@ -71,7 +73,8 @@ export function boundaryClause(history: RunHistory, { at, nodes: [node] = [] }: 
 }
 
 /**
- * Returns a boundary that the clocks have jumped over just before this time. The next blocks have to make up for it.
+ * Returns a boundary that the clocks have jumped over just before this time. The chain does the work of that boundary
+ * in its next blocks, although its clocks may be far past it by then.
  */
 function jumpedBoundary(history: RunHistory, at: number): Boundary | undefined {
   const { testnet, timeJumps = [] } = history.record

@@ -26,7 +26,7 @@ const proven = new WeakMap<RunHistory['observations'], Map<string, FaultEffect>>
 /** Returns the effect of each fault that was injected, in the order of `history.windows`. */
 export const effectsOf = oncePerHistory((history): readonly WindowEffect[] =>
   history.windows.map((window, index) => {
-    // The counters of a fault are collected at its end.
+    // The counters of a fault are collected at its end, so a journal that stops before then cannot show its effect.
     if (isCutOff(history.record, window.record, window.compiled))
       return { window, holds: null, text: 'the journal ends before the fault does', lines: [], figures: {} }
     const known = proven.getOrInsertComputed(history.observations, () => new Map())
@@ -37,13 +37,16 @@ export const effectsOf = oncePerHistory((history): readonly WindowEffect[] =>
     const counted = faultTypeOf(window.compiled.fault.action).effect(targetHistory, targetWindow)
     const late = whyFailpointMissed(history, window)
     const effect = late ? { ...counted, holds: false, text: late } : unlessMissed(targetHistory, targetWindow, counted)
-    // Late reports may still contradict the effect of a fault that has just ended.
+    // The effect is cached only some time after the fault's end, because late reports may still contradict it.
     if (effect.holds && window.gone + ENDING_MS < history.lastRoundAt) known.set(window.record.fault, effect)
     return { window, ...effect }
   }),
 )
 
-/** Returns the faults that do something to nodes or links. Only their end can be what lets a chain go on. */
+/**
+ * Returns the faults that do something to nodes or links. It leaves out those that only send transactions, because such
+ * a fault cannot explain why a chain stood still and then went on.
+ */
 export const disturbancesOf = ({ windows }: Pick<RunHistory, 'windows'>): Window[] =>
   windows.filter(({ compiled }) => !onlySends(compiled))
 

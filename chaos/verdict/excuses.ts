@@ -88,7 +88,8 @@ const recordedExcuses = ({ interruptions, launches, record, compiled, ended }: R
       node,
       from,
       to: to ?? Infinity,
-      // Unlike a wipe, a fault that deletes a pod without a volume also takes the files of `keep`.
+      // An interruption that Trellis has asked for is normally only a wait. But if the node's pod had no volume, the
+      // node has also lost the files that a wipe would spare (`keep`), which the experiment did not intend.
       harm: isDisturbance(each) || data === 'lost' ? harm : 'wait',
       isAfterRecord,
       takesNoTime: change === 'joined',
@@ -124,13 +125,15 @@ function missedJumps(history: RunHistory): Excuse[] {
   return history.names.flatMap((node): Excuse | [] => {
     const { answers, processes } = timelineOf(history, node)
     const confirmedAt = answers.find(({ status }) => (status.jumped?.aheadMs ?? 0) >= aheadMs)?.at ?? Infinity
+    // A node is late if one of its processes kept answering with the old time for at least `SPELL_MS`.
     const isLate = processes.some(process => {
       const behind = process.answers.filter(({ at }) => at > last.at && at < confirmedAt)
       return (behind.at(-1)?.at ?? 0) - (behind[0]?.at ?? 0) >= SPELL_MS
     })
     if (!isLate) return []
     const text = `the clocks of ${node} may not have jumped with the others`
-    // No chain promises to recover from clocks that were days apart, so the doubt outlasts a late jump.
+    // The excuse does not end when the node has caught up with the jump, because no chain promises to recover from
+    // clocks that were days apart.
     return { node, from: last.at, to: Infinity, harm: 'disturbance', doubt: 'no-effect', text }
   })
 }
@@ -149,7 +152,8 @@ function unknownCommands(history: RunHistory): Excuse[] {
     const effect = effectsOf(history).find(({ window }) => window.record.fault === fault)
     return effect?.holds === false && !effect.isIdle ? onAll(`the fault ${fault} did not do what it should`) : []
   })
-  // An engine or a kubelet reports whether it has started a node.
+  // Where a container engine or Kubernetes reports the exits of nodes, it also shows whether a node was started.
+  // Elsewhere, a node that never answers again may mean that the user's command has failed to start it.
   if (can(record.testnet, 'exits')) return unproven
   const neverBack = stops.flatMap(({ node, how, from, to }) => {
     if (to >= lastRoundAt || stopped.has(node) || timelineOf(history, node).answers.some(({ at }) => at >= to))
@@ -167,6 +171,7 @@ function unknownCommands(history: RunHistory): Excuse[] {
 function unprovenHeal({ blocks, lastRoundAt, stopped }: RunHistory, { compiled, from, to }: Window): Excuse[] {
   if (!compiled.traits.splitsNetwork || isLasting(compiled) || to >= lastRoundAt) return []
   const sides = (compiled.sides ?? []).filter(side => side.some(node => !stopped.has(node)))
+  // These blocks appeared after the cut had begun. One that has reached all sides has crossed the former cut.
   const fresh = [...blocks.known.values()].filter(
     ({ seenAt, notBefore }) => Number.isFinite(notBefore) && seenAt > from + SPELL_MS,
   )
@@ -229,15 +234,19 @@ function missingServices(history: RunHistory): Excuse[] {
     if (!needing) return []
     const { fault: written, outage } = required(compiled.get(fault), 'fault', fault)
     const traits = traitsOf(written.action)
+    // A fault without a recorded end is still in force, unless it was only a brief outage, as in a restart.
     const to = endedAt ?? (outage === 'throughout' || written.durationMs !== null ? Infinity : from)
     return names.map((node): Excuse => {
       const { crashes, answers } = timelineOf(history, node)
       const isDuring = ({ at }: { readonly at: number }): boolean => at >= from && at <= to + ENDING_MS
-      // Its supervisor may have given up before the service was ready.
+      // A node that exits without its service may stay down, because its supervisor gave up restarting it before the
+      // service was ready.
       const staysDown =
         record.exits?.some(it => it.node === node && !it.askedBy && isDuring(it)) && !answers.some(({ at }) => at > to)
       const isKnown = needing.includes(node)
       const isUnclear = losesData(traits) || to === Infinity || staysDown || crashes.some(isDuring)
+      // Normally the node only had to wait for the service. Its state is unknown if the service lost data or never came
+      // back, or if the node ended meanwhile. It counts as having lost data if it is known to need that service.
       const harmWithoutLoss = isUnclear ? 'unknown' : 'wait'
       const harm = losesData(traits) && isKnown ? 'lost-data' : harmWithoutLoss
       const text = `the fault ${fault} hit ${listed(targets)}, which ${node} ${isKnown ? 'needs' : 'may need; if so, write that in `depends_on`'}`
@@ -259,16 +268,20 @@ function rateLimits(history: RunHistory): Excuse[] {
   })
 }
 
-/** Returns the longer times in which a node ran without an answer, if it refused requests in any part of them. */
+/**
+ * Returns the times of more than `SPELL_MS` in which a node ran but gave no status, if it answered with a rate limit in
+ * any part of them.
+ */
 function limitedTimes(history: RunHistory, node: string): TimeSpan[] {
   const { statusErrors = [], samples } = history.record
   const errors = statusErrors.filter(error => error.node === node)
   if (!errors.some(({ message }) => isRateLimit(message))) return []
   const { stops } = timelineOf(history, node)
-  // The timeline lacks the answers of a node that is still catching up.
+  // The answers come from the samples, because the timeline lacks those of a late joiner that is still catching up.
   const answers = samples.flatMap(sample => (sample.node === node && sample.status ? sample.at : []))
   const mayLackErrors = errors.length >= MAX_ERRORS_OF_NODE || statusErrors.length >= MAX_NODE_ERRORS
-  // An error is recorded when it begins, and lasts until the next error, answer or stop.
+  // An error is recorded when it begins, and lasts until the next error, answer or stop. A full record has dropped its
+  // oldest errors, so the first one that is left is then assumed to have lasted since the start of the run.
   const refusals = errors.flatMap(({ at, message }, index) => {
     const ends = [errors[index + 1]?.at, answers.find(it => it > at), stops.find(({ from }) => from > at)?.from]
     const from = index === 0 && mayLackErrors ? history.began : at
@@ -308,7 +321,9 @@ function affectedUntil(history: RunHistory, excuse: Excuse, hasFullTime: boolean
  * if there is none. Without `nodes`, the failure is one of the whole chain.
  */
 export function findExcuse(history: RunHistory, premise: Premise, nodes: readonly string[], time: TimeSpan) {
-  // A node cannot miss its data before it has started again, and the loss is known by then.
+  // An interruption may have begun before the runner noticed it, so it can explain a failure from a little earlier.
+  // That does not apply to `start` and `disk`: a node misses its data only after it has started again, and the runner
+  // knows of the interruption by then.
   const mayBeEarlier = premise === 'calm' || premise === 'chain'
   const earlier = listExcuses(history)
     .filter(({ isAfterRecord }) => !isAfterRecord || time.to > history.ended)
@@ -326,7 +341,8 @@ export function findExcuse(history: RunHistory, premise: Premise, nodes: readonl
     case 'chain': {
       const { testnet } = history.record
       const lost = earlier.filter(({ harm }) => harm === 'lost-data')
-      // Nodes that the experiment has wiped cannot make up for the loss.
+      // The premise fails if too much of the weight has lost its data for the chain to be safe. Nodes that the
+      // experiment has wiped count towards that, but there is an excuse only if at least one loss was not planned.
       const wiped = history.stops.filter(({ data, from }) => data === 'lost' && from <= time.to)
       const forgetful = new Set([...lost, ...wiped].map(({ node }) => node))
       const sets = validatorSetsIn(history, { from: lost[0]?.from ?? time.from, to: time.to })
@@ -358,6 +374,7 @@ export function excusedTime(
   const parts = listExcuses(history)
     .filter(({ takesNoTime }) => !takesNoTime)
     .flatMap(by => partsInside([{ from: by.from, to: affectedUntil(history, by, blamed.includes(by.node)), by }], time))
+  // The span is cut wherever an excuse begins or ends, so that the same nodes are affected throughout each piece.
   const edges = [...new Set(parts.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)
   const lost = edges.slice(1).flatMap((to, before) => {
     const from = required(edges[before], 'edge', before)

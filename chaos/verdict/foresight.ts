@@ -57,8 +57,8 @@ export function findGapObstacles(run: IntendedRun, steady?: RunHistory): RunObst
 
 /**
  * Returns the abilities that a node or a service lacks if its writes have not been watched since its first start. A
- * power loss then takes only what the node writes during the run. That is enough if the resulting gap does not block a
- * pass.
+ * power loss can then drop only what the node writes during the run, which leaves a gap. So the node lacks the ability
+ * `powerLoss`, unless that gap is accepted or the chain promises nothing about crashes.
  */
 export function lacksWithoutWatch(testnet: TestnetFacts, node: string): Lacks {
   const { nodes, acceptGaps = [] } = testnet

@@ -18,8 +18,8 @@ export const isTestedBy = (id: Finding['id'], faults: Faults): boolean =>
   !findingIds.includes(id as FindingId) || faults.some(({ tests }) => tests?.includes(id as FindingId))
 
 /**
- * Returns what each fault tests of the chain. The nodes of a Compose project may need any of its services, such as
- * a signer.
+ * Returns what each fault tests of the chain. A fault on services tests nothing of it, except in a Compose project.
+ * There the nodes may need any service, such as a signer, so the fault can make the chain fork.
  */
 export function testsOnChain(faults: readonly CompiledFault[], { nodes }: TestnetFacts): Faults {
   const mayNeedServices = servicesOf(nodes).some(({ neededBy }) => neededBy)

@@ -87,7 +87,8 @@ function ordinaryDelays({ windows, record: { testnet } }: RunHistory): FaultWind
  * only when that ends. But where an answer may need a leader, a node must answer only while it is healthy.
  */
 export const answersOwed = oncePerHistory(history =>
-  // A command of the user may cut a node from its observer too.
+  // Without link rules, the user's commands make the cuts, and they may cut a node from its observer too. In the other
+  // case, each cut shrinks to its last millisecond, so that only the recovery from it is left out.
   mayHaveLeader(history.record.testnet) || !can(history.record.testnet, 'linkRules')
     ? healthOf(history)
     : undisturbedTimes(history, cuts => cuts.map(({ to }) => ({ from: to - 1, to }))),
@@ -100,16 +101,17 @@ interface AnsweredRequest {
 }
 
 /**
- * Returns when a node owes a kind of request, which is while it is healthy and keeps up with the chain. While the chain
- * waits, as in an election, a request may wait too. So that time counts only if the node is alone, or if other nodes
- * have `answered` such requests throughout. The time after damage to its files does not count, because an error is then
- * the right answer.
+ * Returns when a node must answer a kind of request, which is while it is healthy and keeps up with the chain. While
+ * the chain makes no blocks, as in an election, a sound node may let a request wait too. So that time counts only if
+ * there is no other full node, or if others have `answered` such requests throughout. Two times never count: while one
+ * of its processes is cut off from the others, and after damage to its files, when an error is the right answer.
  */
 export function servingTimes(history: RunHistory, node: string, answered: readonly AnsweredRequest[]): TimeSpan[] {
   const { incomplete, damagedAt } = timelineOf(history, node)
   const { following, waiting } = paceOf(history)(node)
   const others = new Set(history.full.filter(name => name !== node))
   const starts = answered.flatMap(it => (others.has(it.node) ? it.start : [])).sort((a, b) => a - b)
+  // In these times, other nodes answered such a request at least every `RESPONDS_WITHIN_MS`.
   const served = unionOf(
     starts.flatMap((to, index) => {
       const from = starts[index - 1] ?? -Infinity
@@ -123,12 +125,14 @@ export function servingTimes(history: RunHistory, node: string, answered: readon
 }
 
 /**
- * Returns a function that gives when a node was `following` the chain at the usual pace, and when it was `waiting` at
- * its head.
+ * Returns a function that gives two lists of times for a node. It is `following` while it gets new heads at the usual
+ * pace, and is at most `DEEP_BLOCKS` behind. It is `waiting` while it keeps answering and no node that it can hear has
+ * a higher head, whether or not the chain grows.
  */
 const paceOf = oncePerHistory(history => {
   const known = new Map<string, Record<'following' | 'waiting', TimeSpan[]>>()
   const usualMs = inFlightMs(history.record.testnet.blockIntervalMs)
+  // This joins each answer with the one before, if they are close in time and the node is at most `mostBehind` behind.
   const stepsOf = (answers: readonly NodeAnswer[], mostBehind: number): TimeSpan[] =>
     unionOf(
       answers.flatMap((answer, index) => {
@@ -166,7 +170,8 @@ function undisturbedTimes(
         ...(touched.get(name) ?? []),
         ...timeline.stops,
         ...timeline.mayEnd,
-        // Every node that waits for a function is held there for a moment, also one that the fault then spares.
+        // A failpoint at a function holds a thread in every node that reaches it, also in one that the fault then
+        // spares. A hold that is too short to be noticed gives the node no time to recover.
         ...timeline.heldThreads.map(held => ({ ...held, isUnproven: held.to < held.noticedFrom })),
         ...[...timeline.crashes.map(({ at }) => at), ...restarts].map(at => ({ from: at, to: at })),
         ...disturbing(cutOff.get(name) ?? []),
@@ -206,10 +211,11 @@ function timesUnderFaults(
     if (!compiled || onlySends(compiled) || effect?.isIdle || compiled.fault.when?.halt || harmless.includes(window))
       return []
     const { traits } = compiled
-    // A node runs on undisturbed while the chain changes its weight, and the quorum may need it from the first
-    // block on.
+    // A change of a node's weight does not disturb its process. Nor does the node get time to recover, because the
+    // quorum may need its vote in the first block with the new weight.
     if (traits.changesValidators && !traits.process) return []
-    // The user's commands cut and heal one link after the other, which may take long.
+    // The user's commands cut and heal one link after the other, which may take long. `cutOffSpans` covers only the
+    // time of the complete cut, so the times of cutting and of healing are added here.
     if (effect && traits.splitsNetwork && !can(history.record.testnet, 'linkRules'))
       return window.targets.flatMap(node => [
         { node, from: window.plannedStart, to: effect.window.from, isUnproven: true },
@@ -218,6 +224,7 @@ function timesUnderFaults(
     if (effect && traits.splitsNetwork && traits.ends !== 'when-done') return []
     const end = (isLasting(compiled) ? window.injectedAt : window.endedAt) ?? window.plannedEnd + LEASE_MS
     const staggerMs = traits.process === 'replace' ? 0 : staggerOf(compiled)
+    // A network fault that has left no counters may have done nothing, so its targets get no time to recover.
     const isUnproven = effect?.holds === null && window.counters.length === 0 && traits.link !== undefined
     return window.targets.map((node, turn) => {
       const hit = staggerMs > 0 ? window.hits?.find(hit => hit.node === node) : undefined
@@ -228,9 +235,11 @@ function timesUnderFaults(
 }
 
 /**
- * Returns when each node was cut off from the quorum. A link that was cut in only one direction, or with a way around
- * it, counts too, because protocols that do not relay their messages promise nothing then. Without the quorum there is
- * no leader, and an answer may need one.
+ * Returns when each node was cut off. That is the case in two situations:
+ * - Its side lacks the quorum, while the network is split or the chain needs a leader. No leader can be elected without
+ *   the quorum, and an answer may need one.
+ * - One of its links is cut in only one direction, or with a way around it. A protocol that does not relay its messages
+ *   promises nothing then.
  */
 function cutOffSpans(history: RunHistory, run: TimeSpan): Map<string, TimeSpan[]> {
   const { blocks, finality } = history.record.testnet
@@ -247,6 +256,8 @@ function cutOffSpans(history: RunHistory, run: TimeSpan): Map<string, TimeSpan[]
     for (const side of sides) {
       const members = new Set(side)
       const isWeak = !holdsQuorum(history, members, from) && (sides.length > 1 || blocks === 'leader')
+      // `node` hears none of the nodes in `deaf`. A cut link is clean if its other direction is cut too, and only one
+      // of its ends is on this side. `partly` has the nodes of this side with a cut link that is not clean.
       const partly = cuts.flatMap(grudge =>
         [...grudge].flatMap(([node, deaf]) =>
           [...deaf].flatMap(other => {
@@ -288,9 +299,10 @@ export function followsAgainAt(history: RunHistory, name: string, to: number): n
 }
 
 /**
- * Returns when a node has recovered from a disturbance that ended at `to`. It has recovered when it follows the chain
- * with a new block, because its timeouts may have grown under any fault. If other faults go on, it must recover within
- * `heal.within`.
+ * Returns when a node has recovered from a disturbance that ended at `to`. An answer is not enough for that, because
+ * the node's timeouts may have grown under any fault. It must follow the chain with a new block. If other faults go on
+ * for longer than `heal.within`, the node counts as recovered once that time is over, plus what a late machine has
+ * taken. Otherwise a node that is stuck would be excused until the last fault ends.
  */
 function recoveredAt(history: RunHistory, name: string, to: number): number {
   const followsAt = followsAgainAt(history, name, to)

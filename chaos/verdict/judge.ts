@@ -180,8 +180,8 @@ const checkServices = (history: RunHistory): NamedResult[] =>
 /** Returns the findings whose failure ends the wait for a heal. */
 function judgedBeforeHeal({ record }: RunHistory): readonly FindingId[] {
   const always = ['crash', 'alarms', 'fork'] as const
-  // Generated transactions are sent to make nodes disagree, so in such a run these findings are worth computing every
-  // time.
+  // The other three findings take longer to compute. They are worth that time in a run with generated transactions,
+  // whose purpose is to make nodes disagree.
   return record.generator ? [...always, 'state', 'results', 'answers'] : always
 }
 
@@ -273,13 +273,14 @@ export function judgeChain(
       answers: result.answers.map(answer => unlessExcused(history, answer)),
     })),
   ]
-  // A promise that still had time when the run ended for another reason has not been broken.
+  // An open failure is one from which the chain still had time to recover. If an abort or another failure has ended the
+  // run before that time was over, it becomes a doubt.
   const wasCutShort = record.aborted !== null || results.some(({ answers }) => answers.some(isFinalFailure))
   const settled = (answer: Answer): Answer =>
     wasCutShort && answer.holds === false && answer.isOpen ? doubts('too-short', answer) : answer
   const injected = history.windows.map(({ compiled }) => compiled)
   const faults = [...testsOnChain(injected, record.testnet)]
-  // A fault on a chain also tests those that had to wait for it.
+  // If this chain had to wait for a chain that it depends on, the faults there have tested this one too.
   if (record.upstream?.waits[0]) faults.push({ tests: consensusPromises })
   const judged = results.map(result =>
     withGapsJudged({ ...result, answers: withoutKnown(result.answers).map(settled) }, record.testnet, faults),
@@ -310,7 +311,7 @@ export function judgeChain(
     experiment: record.experiment.name,
     testnet: record.testnet.name,
     ...conclude(history, findings, caveats, required(healed, 'the result of the check `healed`').answers[0]),
-    // The link to another testnet is a relay, except within a Compose project.
+    // A fault on the link to another testnet is injected by a relay in userspace, except within a Compose project.
     fidelity:
       history.compiled.values().some(testnetLinkOf) && !can(record.testnet, 'testnetPackets')
         ? 'userspace'
@@ -348,10 +349,12 @@ function findingOf(result: NamedResult) {
   const lineOf = ({ text, at, holds }: Answer): string =>
     `${holds === null && worst.holds === false ? 'not certain: ' : ''}${text}${at === undefined ? '' : ` (${clockText(at)})`}`
   const deciding = answers.filter(({ holds }) => holds === worst.holds)
+  // The finding's value has the sentences of a pass, or else the first of the worst answers. The rest become evidence.
   const shown = worst.holds ? [...new Set(deciding.map(({ text }) => text))].slice(0, MAX_EVIDENCE) : [worst.text]
   const others = [...deciding, ...answers].filter(({ text }) => !shown.includes(text)).map(lineOf)
   const nodes = [...new Set(deciding.flatMap(({ nodes = [] }) => nodes))]
   const operations = [...new Set(deciding.flatMap(({ operations = [] }) => operations))].slice(0, MAX_SHOWN_OPERATIONS)
+  // The evidence is cut to a few lines, so one line of each kind goes before those that differ only in numbers.
   const different = withoutSimilar(deciding.map(lineOf)).filter(line => others.includes(line))
   return {
     id,
@@ -397,7 +400,7 @@ function conclude(
   const unknown = findings.filter(({ passed }) => passed === null)
   const [first] = [
     ...failedFindings({ findings }),
-    // The finding for which the run was aborted says more than the abort.
+    // If a doubt is itself the reason of the abort, its finding goes first, because it says more than "aborted".
     ...unknown.filter(({ value }) => value === history.record.aborted),
     ...unknown.filter(({ group }) => group === 'validity'),
     ...unknown.filter(({ id, cause }) => id === 'halt' && cause === 'no-quorum'),

@@ -9,7 +9,10 @@ import { valuesText } from '../comparison.ts'
 import { coverageTexts, hardlyReached } from '../coverage-text.ts'
 import { type LineOptions, lineStyleOf, resultLines } from './lines.ts'
 
-/** Returns how often a find fails, such as `fails 9 of 10 runs`. */
+/**
+ * Returns how often a find fails, such as `fails 9 of 10 runs`. A simulated run always has the same result with the
+ * same seed, so there the rate is that of runs with different seeds.
+ */
 function rateOf({ fails, of, isRare, verdict }: Find): string {
   const rate = `${fails > 1 ? 'fails' : 'failed'} ${fails} of ${plural(of, 'run')}`
   if (verdict.fidelity !== 'simulated' || isRare) return rate

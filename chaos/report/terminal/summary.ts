@@ -83,7 +83,13 @@ const attachedAdvice: typeof advice = {
 /** A label, its texts, and how many lines they may take. Each text begins a line. */
 type Row = readonly [label: string, texts: readonly string[], most: number]
 
-/** Returns at most 22 lines for a pass, and 30 for any other result. A soak has its own lines besides. */
+/**
+ * Returns at most 22 lines for a pass, and 30 for any other result. A soak test adds lines of its own to these.
+ *
+ * The `tail`, with the facts and paths of the run, gets its lines first. The `head`, with the result and its
+ * explanation, is cut to fit. Any lines that are left go to the row Details, and then to the `middle`, which has the
+ * effect and the remarks of a pass, or else lines from the logs.
+ */
 export function summaryLines(verdict: Verdict, options: SummaryOptions): string[] {
   const { paint, columns } = lineStyleOf(options)
   const { result, reason, experiment, testnet, simulation, cause, soak } = verdict
@@ -140,6 +146,7 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
         '',
       ]
     : []
+  // The filter drops an empty line that follows another one.
   return [...head, ...middle, ...ofSoak, ...tail, ...hint].filter((line, index, all) => line || all[index - 1])
 }
 
@@ -155,6 +162,7 @@ const oneLine = (text: string): string =>
 
 /** Wraps the texts into at most `most` lines. An ellipsis shows where something is left out. */
 function fitted(texts: readonly string[], columns: number, most: number): string[] {
+  // A word that is longer than a line, such as a hash, gets spaces at which it can be wrapped.
   const longWord = new RegExp(`\\S{${columns}}(?=\\S)`, 'gu')
   const lines = texts.flatMap(text => wrap(oneLine(text).replace(longWord, '$& '), columns)).filter(Boolean)
   const kept = lines.slice(0, Math.max(0, most))
@@ -220,8 +228,10 @@ function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number)
   if (lead.id === 'rounds' && (verdict.soak?.isRunning || cause?.kind === 'aborted'))
     return [['Doubts', lead.evidence, 4]]
   const { at, nodes = [], evidence, limit } = lead
-  // A step that fails leaves the effect of the faults unknown, and has a finding of its own.
+  // When a step of the user fails, `effect` may be the deciding finding. The command's output is then in the step's own
+  // finding, which has the same text.
   const { output } = findings.find(({ value, output }) => output && value === lead.value) ?? lead
+  // The row "Also" lists the further findings with the same outcome, without the one that the reason already quotes.
   const others = (result === 'failed' ? failedFindings(verdict) : findings.filter(({ passed }) => passed === null))
     .filter(finding => !`${reason};`.startsWith(`${sentenceOf(finding)};`) && !(verdict.soak && finding === lead))
     .map(finding => cut(oneLine(sentenceOf(finding)), columns))
@@ -250,8 +260,8 @@ function untestedText(verdict: Verdict): string[] {
 /** At most this many entries of logs are shown. Each may take two lines. */
 const MAX_LOG_ENTRIES = 4
 /**
- * This matches the time with which a client begins its line, also after the letter of a level. It is removed, because
- * the summary has its own.
+ * This matches the timestamp at the start of a client's log line, which may follow the letter of a level, as in
+ * `E[2026-01-01|12:00:00.000]`. It is removed, because the summary prints a time of its own before the line.
  */
 const OWN_TIME = /(?<=^[A-Z]?)\[?\d{4}-\d\d-\d\d[T| ][\d:.,]+Z?\]?(?= )/
 
@@ -263,7 +273,9 @@ function logLines(
   room: number,
 ): string[] {
   const { columns } = lineStyleOf(options)
+  // The heading and two empty lines take three lines, and each entry takes up to two.
   const count = Math.min(MAX_LOG_ENTRIES, Math.floor((room - 3) / 2))
+  // The logs of the nodes do not explain why a test was invalid, unless the nodes reached no steady state.
   const isOfNodes = lead?.group !== 'validity' || cause?.kind === 'no-steady-state'
   if (!record || !logs?.length || count < 1 || !isOfNodes) return []
   const kinds = tellingLines(logEntriesOf(logs), record, count, lead)

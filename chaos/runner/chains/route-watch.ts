@@ -25,7 +25,7 @@ import type { Session } from '../session.ts'
 
 const LEAST_PERIOD_MS = 1_000
 const CALL_WITHIN_MS = 30_000
-/** During the faults, one in this many transfers has a short timeout. */
+/** During the faults, one in this many transfers has a short timeout, so that some time out and must be refunded. */
 const URGENT_EVERY = 3
 /**
  * Amounts count up from here. They differ so that each transfer can be matched with its send, and two wrong payments
@@ -69,7 +69,10 @@ export class RouteWatch {
     this.#ends = [required(chains.get(from), 'chain', from), required(chains.get(to), 'chain', to)]
   }
 
-  /** Raises the limit of a transfer for a relayer that has backed off during a cut of this measured length. */
+  /**
+   * Raises the time limit of the transfers by the length of a cut, for faults whose length is known only when they end.
+   * A relayer retries with backoff, so the longer it was cut off, the later it tries again.
+   */
   allowForCut(cutMs: number): void {
     const withinMs = this.#afterCut ? this.#afterCut.usualMs + cutMs : 0
     if (withinMs > this.record.withinMs)
@@ -80,6 +83,7 @@ export class RouteWatch {
   async run(signal: AbortSignal): Promise<void> {
     const { experiment, compiled, testnet } = this.#first
     const { steadyMs, restMs } = runLength(experiment, compiled, testnet)
+    // The record holds `MAX_TRANSFERS` sends and as many readings. At this pace the longest run needs half of them.
     const periodMs = Math.max(LEAST_PERIOD_MS, (2 * (steadyMs + restMs)) / MAX_TRANSFERS)
     const repeat = async (done: readonly unknown[], step: () => Promise<void>): Promise<void> => {
       for (; !signal.aborted && done.length < MAX_TRANSFERS; await pause(periodMs, signal)) await step()
@@ -93,7 +97,8 @@ export class RouteWatch {
   /** Sends one transfer, and records it with its payer or its error. */
   async #send(signal: AbortSignal): Promise<void> {
     const { sends, readings } = this.record
-    // Sending waits for a first reading, which tells the transfers of this run from earlier ones.
+    // Nothing is sent until a reading has succeeded. That reading lists the transfers from before this run, so that the
+    // judge can tell them from ours.
     if (!this.isSending || readings.every(({ failure }) => failure)) return
     const { record, recorder, now } = this.#first
     const isUrgent = record.phases.at(-1)?.phase === 'inject' && sends.length % URGENT_EVERY === 0
@@ -123,8 +128,8 @@ export class RouteWatch {
   }
 
   /**
-   * Returns the transfers that have changed since the last reading. One that both chains have dropped is returned as
-   * empty.
+   * Returns the transfers that have changed since the last reading. A transfer that neither chain lists any more is
+   * returned without `sent` and without payments, so that the record shows that it is gone.
    */
   #changesIn(transfers: readonly Transfer[]): Transfer[] {
     const before = this.#known
@@ -138,7 +143,8 @@ export class RouteWatch {
   /** Returns the node of each chain at which to send and to read. */
   #chooseNodes(): EndNodes {
     const [source, destination] = this.#ends
-    // A node may lack old blocks, so each further failure in a row moves on to the next node.
+    // `turn` counts the readings that have failed since the last good one. Each failure moves on to the next node,
+    // because a reading may fail only at this node, for example if it lacks old blocks.
     const turn = this.record.readings.length - 1 - this.record.readings.findLastIndex(({ failure }) => !failure)
     return { source: chooseNode(source, destination, turn), destination: chooseNode(destination, source, turn) }
   }
@@ -158,8 +164,9 @@ export class RouteWatch {
 const failureOf = (error: unknown) => ({ failure: truncated(reasonOf(error), MAX_TRANSFER_TEXT) })
 
 /**
- * Chooses the node at which to read and send. It prefers the node that the other chain uses, so that the transfers are
- * on the branch which that chain sees.
+ * Chooses the running node at which to read and send. It prefers the nodes that the other testnet uses, for example
+ * through its relayer, so that during a fork the transfers are on the branch which that testnet sees. `turn` skips that
+ * many nodes.
  */
 function chooseNode({ session }: RouteEnd, other: RouteEnd, turn: number): string {
   const { name: own, nodes } = session.testnet

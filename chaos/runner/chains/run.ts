@@ -122,7 +122,8 @@ class Run {
       async all => all.every(Boolean) && (await this.#untilDelivered()),
     )
     const over = new AbortController()
-    // The bridges were read while the chains were observed, and may have shown something new.
+    // The chains were settled once before, but the bridges have been read since then. Those readings may have raised a
+    // new question, such as a transfer that has changed, so the run waits again until all is settled.
     const observed = createBarrier<void>(chains.length, async () => {
       if (this.#settledAt !== undefined)
         await this.#untilSettled(watching).catch(error => abortForJudge(this.#first, error))
@@ -140,7 +141,7 @@ class Run {
       const aborted = this.#untilAborted(session)
       const playScript = async (prepare: PrepareFault): Promise<void> => {
         await Promise.race([beforeScript({ session, prepare }), aborted])
-        // An aborted script still lifts its faults.
+        // After an abort the race ends at once, but the script still has to lift its faults.
         await playing
       }
       return {
@@ -248,16 +249,20 @@ class Run {
     }
   }
 
-  /** Copies the times of a testnet's own fault into the records of the others. */
+  /**
+   * If the entry is about a fault that hits this chain, copies its times into the records of the other chains. Each
+   * chain is judged from its own record, which must show when the faults of the whole run began and ended.
+   */
   #shareTimes(index: number, entry: JournalEntry): void {
     if (entry.kind !== 'window' && entry.kind !== 'evidence') return
     const name = entry.kind === 'window' ? entry.window.fault : entry.fault
     const session = required(this.#sessions[index], 'the session of chain', index)
     if (session.compiled.find(({ fault }) => fault.name === name)?.fault.elsewhere) return
     for (const { recorder, compiled } of this.#sessions.toSpliced(index, 1)) {
-      // The fault has targets on another testnet only if it hits all testnets.
+      // The copy names the targets on the other testnet. It has none, unless the fault hits all testnets.
       const targets = [...(compiled.find(({ fault }) => fault.name === name)?.targets ?? [])]
       if (entry.kind === 'window') recorder.window({ ...entry.window, targets, sides: [] })
+      // Of the evidence, only the numeric fields are copied, such as `injectedAt` and `liftedAt`.
       const times =
         entry.kind === 'evidence' ? Object.entries(entry.evidence).filter(([, it]) => typeof it === 'number') : []
       if (times.length > 0) recorder.evidence(name, Object.fromEntries(times))
@@ -295,7 +300,11 @@ class Run {
     return !why
   }
 
-  /** Waits until the transfers so far are settled, so that a later fault cannot cure a relayer that has skipped one. */
+  /**
+   * Waits until the transfers so far are settled, and returns whether that happened in time. If a relayer has skipped a
+   * transfer, a fault of the next stage could restart it. It might then deliver that transfer, which would hide the
+   * bug.
+   */
   async #untilDelivered(): Promise<boolean> {
     const until = this.#first.now()
     const late = await this.#awaitRoutes('the transfers, to begin the next stage', ({ record }) =>
@@ -365,26 +374,33 @@ class Run {
     for (const watch of this.#watches) {
       const ends = [watch.record.from, watch.record.to].map(name => required(chains.get(name), 'chain', name))
       const since = healedSince(ends)
+      // A probe is a transfer that was sent after the heal. One that timed out and was refunded does not show that the
+      // route works, so the sending goes on until there is a probe without a refund.
       watch.isSending =
         since === undefined ||
         probesOf(watch.record, probedSince(ends, since)).every(({ refunded }) => refunded.length > 0)
     }
     const answers = checkBridges(this.#first.record.routes ?? [], chains).flatMap(({ answers }) => answers)
     const hasFailed = answers.some(({ holds }) => holds === false)
-    // What one chain does at its boundary may break another one.
+    // The wait goes on while any chain is still before a boundary of its calendar, such as a hard fork, because
+    // crossing it may break another chain or a bridge.
     const isWaiting = steps.includes('wait') || chains.values().some(isBeforeBoundary)
     return hasFailed || (!isWaiting && !answers.some(({ isOpen }) => isOpen))
   }
 
-  /** Returns the history of each chain, and brings `upstream` up to date in its record. */
+  /**
+   * Returns the history of each chain. It also updates `upstream` in each record, which lists the times in which that
+   * chain may have waited for the chains that it depends on.
+   */
   #readHistories(): Map<string, RunHistory> {
     const chains = new Map<string, RunHistory>()
     for (const session of upstreamFirst(this.#sessions)) {
       const history = session.history()
-      // The wait for a chain that does not recover must end at some point, so that the run can end.
+      // A chain's time to heal counts from the end of its wait for the upstream chains. If one of those never recovers,
+      // each update would move that deadline again. So the updates stop `othersMs` after the last fault.
       const faultsEnd = Math.max(...session.record.windows.map(it => it.endedAt ?? it.injectedAt ?? it.plannedStart))
       const isFutile = session.now() > faultsEnd + this.#othersMs
-      // A script may end long after its last fault, and the record then has no `upstream` yet.
+      // The first value is computed even after that time, because a script may end long after its last fault.
       const upstream = (isFutile && session.record.upstream) || upstreamOf(history, chains)
       const isNew = !isDeepStrictEqual(upstream, session.record.upstream)
       if (isNew) session.recorder.set({ upstream })

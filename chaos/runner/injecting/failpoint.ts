@@ -40,8 +40,10 @@ export class Failpoint {
       Object.entries(when).filter(([field]) => Object.hasOwn(failpointFields, field)),
     )
     const plannedMs = when.delayMs + (this.isKept ? (fault.durationMs ?? 0) : 0)
+    // Only a failpoint at a function has a `name`. It holds a single thread, for the planned time plus a margin.
     const ofThread = terms.name === undefined ? undefined : { holdMs: Math.ceil(plannedMs) + MAX_HOLD_MS }
-    // The lease must cover the hold, because its end also releases the thread.
+    // The function may be reached just before the deadline, and the node releases the thread when the lease ends. So
+    // the lease lasts for one whole hold beyond the deadline.
     const until = deadline + (ofThread?.holdMs ?? 0)
     const targets = watchedNodes(fault, session.testnet.nodes).map(({ name }) => name)
     const silent = new Set<string>()
@@ -61,7 +63,8 @@ export class Failpoint {
         return void (await lease.inject(node, until))
       } catch (error) {
         if (error instanceof NodeRefused) return `${node} has refused the failpoint: ${reasonOf(error)}`
-        // The node may just be starting after the previous fault. It gets the failpoint as soon as it answers.
+        // The node has not answered, perhaps because it is starting after the previous fault. It now counts as stopped,
+        // so that the second `inject` keeps retrying in the background until the node answers.
         silent.add(node)
         return void (await lease.inject(node, until))
       }
@@ -76,7 +79,8 @@ export class Failpoint {
 
   /** Begins to release all nodes except `kept`, which reached the failpoint first. */
   releaseAllBut(kept: string | undefined): void {
-    // That node must not be held again if it restarts.
+    // The renewal arms the failpoint again in a node that has restarted. It ends here, because the fault may restart
+    // `kept`, whose new process must not be held a second time.
     this.#session.renewals.delete(this.id)
     for (const node of this.#lease?.targets ?? []) if (node !== kept) void this.#releaseNode(node)
   }
@@ -92,8 +96,8 @@ export class Failpoint {
 }
 
 /**
- * Records the calls of one restarted client of each group, if its writes were watched. A search takes its crash points
- * from them.
+ * Records the calls to the disk, such as writes and syncs, that one restarted client of each group has made. Only a
+ * client whose writes were watched has them. A search later crashes clients at these calls.
  */
 export async function recordDiskCalls(session: Session): Promise<void> {
   const { compiled, testnet, clients, recorder, signal } = session

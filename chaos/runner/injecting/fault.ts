@@ -71,7 +71,8 @@ async function hold(
   if (durationMs === null) return await holdUntilTheEnd(act, stagger, context, signal)
   if (stagger > 0) await holdInTurn(act, durationMs, stagger, context, signal)
   else await around(() => holdAllTogether(act, durationMs, { ...context, lease }, signal))
-  // A node may have exited at each start while its service was gone, until its supervisor gave up.
+  // The fault may have taken away a service that nodes need, such as their database. Such a node may have exited at
+  // each start, until its supervisor gave up. The service is back now, so the node is started again.
   const unserved = (compiled.isOnServices && nodesNeeding(context.session.testnet, compiled.targets)) || []
   for (const node of unserved) await context.processes.reviveCrashed(node)
   if (window.injectedAt !== null) report({ endedAt: now() })
@@ -104,6 +105,8 @@ async function holdUntilTheEnd(
     if (message !== undefined) report({ failures: [{ node, message }] })
     return message === undefined && (await injectLasting([node]))
   }
+  // Either each target has its own moment, such as its halt for an upgrade, or the targets get the fault in turns.
+  // Without a stagger there is one turn for all.
   if (act.whyNotDue) {
     const injected = await Promise.all(act.targets.map(injectWhenDue))
     if (injected.every(Boolean)) report({ injectedAt: now() })
@@ -128,6 +131,8 @@ async function holdAllTogether(
   signal: AbortSignal,
 ): Promise<void> {
   const { window, report, now, lease } = context
+  // A lease never reaches beyond the fault's end plus `ALLOWANCE_MS`. A fault that cannot be renewed, such as a kill,
+  // gets all that time at once.
   const leaseEndFor = (end: number): number =>
     Math.min(act.renew ? now() + lease.lastsMs : Number.POSITIVE_INFINITY, end + ALLOWANCE_MS)
   const renewAll = (): void => {
@@ -142,6 +147,8 @@ async function holdAllTogether(
     context.onRenewal(async node => {
       if (act.targets.includes(node)) await act.renew?.(node, leaseEndFor(window.plannedEnd))
     })
+    // The loop renews every `lease.renewMs` until the fault's end. With `firstRenewalMs`, the interval begins at that
+    // value and doubles until it has reached the usual one.
     for (let earlyMs = act.firstRenewalMs ?? Infinity; !signal.aborted && now() < window.plannedEnd; earlyMs *= 2) {
       await pause(Math.min(earlyMs, act.renew ? lease.renewMs : Infinity, window.plannedEnd - now()), signal)
       if (signal.aborted || now() >= window.plannedEnd) break
@@ -182,8 +189,9 @@ async function holdInTurn(
 }
 
 /**
- * Injects the fault into these nodes, and returns whether all have it. A fault without a lease is first written to the
- * journal, so that no journal has its effect without its cause.
+ * Injects the fault into these nodes, and returns whether all have it. A fault without a lease, such as a kill, is
+ * first written to the journal. If the runner died in between, the journal could otherwise show a dead node without the
+ * fault that killed it, and the judge would see a crash.
  */
 async function inject(
   act: FaultActuator,

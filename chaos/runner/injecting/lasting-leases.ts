@@ -9,8 +9,8 @@ import { ALLOWANCE_MS, RENEW_MS } from '../../model/run-length.ts'
 import type { ActuatorContext } from './actuator-context.ts'
 
 /**
- * This lease is longer than others, because a node that has come back cannot get the fault again. It is renewed after
- * half this time.
+ * This lease is longer than the usual one, because a lapse cannot be repaired: a killed node would start again, and a
+ * second kill would be another fault. The lease is renewed when half of this time is left.
  */
 const LASTING_LEASE_MS = 60_000
 
@@ -23,8 +23,8 @@ export class LastingLeases {
   readonly #over = new AbortController()
   readonly #renewals: Promise<void>[] = []
   /**
-   * Maps each node to the end that it has confirmed. The earliest becomes the window's `plannedEnd`, by which the judge
-   * can see a lapse.
+   * Maps each node to the end of the lease that it has confirmed. The earliest becomes the window's `plannedEnd`. If
+   * the run goes on beyond that time, the judge knows that a node may have lost the fault.
    */
   readonly #ends = new Map<string, number>()
 
@@ -57,7 +57,8 @@ export class LastingLeases {
     const { window, report, now } = this.#context
     const { lastsMs, renewMs } = this.#lease
     const { signal } = this.#over
-    // A supervisor adds the time of a slow shutdown to the lease.
+    // If the node took long to shut down, `firstEnd` may have passed already. The lease has not lapsed, because the
+    // time of the shutdown was added to it, so there is still time for a renewal.
     let end = Math.max(firstEnd, now() + renewMs)
     while (prolong && !signal.aborted) {
       this.#ends.set(node, end)

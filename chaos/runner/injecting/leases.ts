@@ -55,11 +55,13 @@ export function leasedActuator<Item extends Leased, Status>(
   }
   /** Removes the item from the node, with retries for as long as its lease lasts. */
   const end = async (node: string, liftedAt: number): Promise<void> => {
-    // A node that was stopped for the whole time had no traffic to act on.
+    // A node that was stopped for the whole time never accepted the fault, so there is nothing to remove. That does not
+    // apply if the user's commands inject the fault, because they act outside of the node.
     if ((await late.get(node)) === false && isStopped(node) && target.fidelity !== 'commands') return
-    // A node that does not answer loses the fault with its lease, so the retries end then. A node that is down is asked
-    // only if something else, such as a net agent, can answer for it. No packet of that node waits for the lifting, so
-    // the heal must not wait either.
+    // A node that does not answer loses the fault with its lease, so the retries end then. With the fidelity
+    // `userspace`, a node that is down has lost the fault with its process, and is not asked. With any other, the rule
+    // may be kept outside of the node, as by a net agent, so there is one try. Retries would only delay the heal,
+    // because a node that is down has no traffic that the rule could still block.
     while (!isDown(node) || target.fidelity !== 'userspace') {
       try {
         const status = await store.end(node, id, { signal: always, liftedAt })
@@ -77,8 +79,9 @@ export function leasedActuator<Item extends Leased, Status>(
   return {
     ...terms,
     inject: async (node, until) => {
-      // The judge takes the fault to be in force from now on. So this waits for a node that may be running, and always
-      // for the kernel.
+      // The judge takes the fault to be in force once this call returns, so it waits for the node's confirmation. It
+      // skips that only for a node that another fault certainly keeps stopped, unless the kernel applies the rule,
+      // which needs no running node. A stopped node that has not confirmed gets the fault in the background.
       const wasStopped = isStopped(node)
       if (!wasStopped || !isKeptStopped(node) || target.fidelity === 'kernel') {
         try {

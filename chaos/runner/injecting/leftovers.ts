@@ -21,12 +21,15 @@ export async function liftLeftovers(
   const { experiment, testnet, windows, starts } = record
   const { act, maintenance, links, machines } = target
   const faults = compile(experiment, testnet.nodes, starts)
-  // A stored journal names every hit, but may lack a leased fault of its last moments.
+  // The runner stores a kill or a pause in the journal before it acts, but not a fault with a lease. The journal may
+  // lack such a fault from the runner's last moments, so the ids of all faults of the experiment are looked for.
   const ids = experiment.faults.flatMap(fault => [fault.name, writtenName(fault)].map(it => rowId(experiment.name, it)))
 
   /** Starts or resumes the node if a fault still keeps it down, and removes the run's link rules and host faults. */
   async function liftAt(node: string): Promise<void> {
     const open = windows.filter(({ hits }) => hits?.some(hit => hit.node === node && hit.until === null))
+    // These faults may still keep the node killed, paused or on another build. A truncated record does not show which
+    // have begun, so all faults on processes count then.
     const held = faults.filter(({ fault, traits }) =>
       isTruncated ? traits.process : open.some(window => window.fault === fault.name),
     )

@@ -1,6 +1,7 @@
 // Keeps link faults intact across restarts. A node that applies its link rules itself loses them and their counters
-// with its process, and gets the rules again once it answers. Both ends have the rules of a cut, so the cut holds as
-// long as nodes on its two sides do not start at the same time.
+// with its process, and gets the rules again once it answers. Until then only the nodes on the other side of a cut
+// block its traffic. If one of those started at the same time, neither would have the rules, and the two could talk
+// across the cut. So this file starts such nodes one after the other. A *row* is a link rule.
 
 import type { ProcessAct } from '../../../api/control/node-action.ts'
 import { pause } from '../../../foundation/async/pause.ts'

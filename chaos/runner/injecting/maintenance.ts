@@ -15,6 +15,7 @@ import type { ActuatorContext } from './actuator-context.ts'
 
 const POLL_MS = 250
 
+/** Returns an actuator whose `inject` leaves the order and restarts the node, and whose `lift` records the report. */
 export function maintenanceActuator(
   maintenance: Maintenance,
   { target, processes, window, id, now }: ActuatorContext,
@@ -55,7 +56,8 @@ export function maintenanceActuator(
       await ordersOf(node).put({ ...maintenance, id, endsAt: now() + startsWithinMs }, always)
       const acted = await processes.restart(node)
       if (acted.pid !== null) restarted.add(node)
-      // A node that another fault keeps down must not carry out the order later.
+      // Without a `pid`, nothing was restarted, as when another fault keeps the node down. The order is withdrawn, or
+      // the node would carry it out at its next start.
       else
         await ordersOf(node)
           .end(id, always)

@@ -29,8 +29,9 @@ export interface WaitEnd {
 }
 
 /**
- * Waits until the chain is `when.blocks` past the next boundary for which that point is still ahead. Returns what
- * triggered the fault, or the reason why nothing did.
+ * Waits until the chain is `when.blocks` past a boundary, or before it if that number is negative. It takes the first
+ * boundary for which that point is still ahead. With an epoch of 50 blocks and `blocks: -3`, a chain at height 48 has
+ * missed 47, so it waits for 97. Returns what triggered the fault, or the reason why nothing did.
  */
 export async function waitForBoundary(
   session: Session,

@@ -28,7 +28,10 @@ import type { Session } from '../session.ts'
 import type { Failpoint } from './failpoint.ts'
 import { type WaitEnd, waitForBoundary } from './start-at-boundary.ts'
 
-/** A recurring event is skipped if it is older than this, as after a pause of its node or a break in the stream. */
+/**
+ * An event that keeps recurring, such as `signed`, is skipped if it is older than this. It may arrive that late after a
+ * pause of its node or a break in the stream. The fault would miss its moment, and a new event will follow.
+ */
 const STALE_MS = 2_000
 /** Clients that have named no next proposer in this many blocks never will. */
 const SILENT_BLOCKS = 3
@@ -63,13 +66,15 @@ export async function waitForStart(
     const before = record.windows.find(window => window.fault === when.after?.fault)
     const step = when.after && commandRunOf(record, when.after.fault)
     if (step && step.exitCode !== 0) return giveUp(`the step ${step.name} failed`)
-    // A fault that is never undone is over when all its targets have it.
+    // With `when.after`, this fault waits until the fault `before` is over, and does not begin if that one never was. A
+    // fault that is never undone, such as an upgrade, counts as over when all its targets have it.
     const isPermanent = session.compiled.some(
       each => each.fault.name === before?.fault && isLasting(each) && isOverOnceInjected(each.traits),
     )
     const overAt = isPermanent ? before?.injectedAt : before?.liftedAt
     if (when.after && !overAt && !followsMissedFunction(session, when)) return false
-    // The wait counts from the start of the lifting, because the first nodes are back before the last.
+    // The trigger counts from the moment when the lifting of `before` began, and not from its end. Otherwise it would
+    // miss the events of the nodes that are back first. A repetition also waits for its period to pass.
     const afterAt = before && overAt ? Math.max(overAt, before.plannedStart + (when.after?.periodMs ?? 0)) : now()
     const stageAt = fault.stage
       ? startedAt + fault.stage.atMs
@@ -79,6 +84,9 @@ export async function waitForStart(
     const cause = await waitForCause(session, compiled, when, { since, failpoint, signal })
     if (typeof cause === 'string') return giveUp(cause)
     session.recorder.start(fault.name, { cause })
+    // If a failpoint has triggered the fault, it now holds a node. It is released at the first moment at which the
+    // fault no longer needs it: before `when.delay`, after that delay, or later in injection.ts. If only the node of
+    // the event matters, the other nodes go on right away.
     if (!holdsDuringDelay(when)) await failpoint.release()
     else if (select.pick === 'event-node' || when.event === 'function') failpoint.releaseAllBut(cause.node)
     await pause(cause.at + when.delayMs - now(), signal)
@@ -130,10 +138,13 @@ async function waitForCause(
   if (refusal) return refusal
   const { did, heightIn, isIn, recurs } = eventTypes[event]
   const watched = new Map(watchedNodes(compiled.fault, testnet.nodes).map(node => [node.name, node]))
+  // This is the highest final height at the start of the wait. Only a higher one counts for the event `finalized`.
   const finalized = session.record.samples.reduce(
     (most, { at, status }) => (at <= since ? Math.max(most, status?.finalized.height ?? 0) : most),
     0,
   )
+  // Nodes report most events themselves (`heightIn`). States such as `stalled` (`isIn`) and the event `restarted` show
+  // only in the samples.
   const waitForEvent = (): Promise<Cause | undefined> => {
     if (heightIn)
       return findFirstEvent(session, end, ({ node, event: report }) => {
@@ -150,6 +161,7 @@ async function waitForCause(
   }
   const cause = await waitFor(`the event \`${event}\``, waitForEvent())
   if (cause) return cause
+  // The event has not come. The rest looks for the most helpful reason.
   const isUnobservable =
     event === 'signed' && !session.record.events.some(({ event }) => event.kind === 'block' && event.producer)
   if (isUnobservable) return 'no node reports who produces its blocks (docs/guides/own-client.md)'
@@ -200,7 +212,8 @@ function firstInState(
         const at = round?.answeredAt.get(node) ?? 0
         if (!watched.has(node) || at < since) continue
         const before = heads.get(node)
-        // A node that was down has not waited for a block meanwhile.
+        // `stillMs` is the time for which one process has shown the same head. It starts over with a new process,
+        // because a node that was down has not stalled.
         const key = `${startedAt} ${head.hash}`
         const firstAt = before?.key === key ? before.firstAt : at
         heads.set(node, { key, firstAt })
@@ -214,8 +227,8 @@ function firstInState(
 }
 
 /**
- * Returns the start of the fault in `when.after`, if that fault acts only at its start, as a restart does. Quick nodes
- * are back before it is lifted.
+ * Returns the start of the fault in `when.after`, if that fault acts only at its start, as a restart does. A quick node
+ * answers again before that fault is lifted, so the wait for `restarted` must count new processes from this time on.
  */
 function restartedFrom({ compiled, record }: Session, { fault: { when } }: CompiledFault): number | undefined {
   const before = compiled.find(({ fault }) => fault.name === when?.after?.fault)
@@ -260,7 +273,8 @@ async function reachHeight(session: Session, compiled: CompiledFault, height: nu
   const highest = (): number => heightAt(sampler.rounds, Number.POSITIVE_INFINITY)
   if (highest() > height)
     recorder.note(`${fault.name} begins immediately: it waits for height ${height}, and the chain is at ${highest()}`)
-  // An old release may end before a sample shows the block, or refuse to execute it.
+  // At the height of an upgrade, the old release may exit before a sample shows that block, or refuse to execute it. No
+  // sample then has this height, so the halt of all targets counts too.
   const hasHalted = (node: string): boolean => session.halts.some(halt => halt.node === node && halt.height === height)
   return await sampler.until(() => highest() >= height || targets.every(hasHalted) || undefined, deadline, signal)
 }
@@ -301,11 +315,13 @@ async function nextProposer(
   let newest: { hash: string; nextProposer: string; delayMs: number } | undefined
   let highest = 0
   /**
-   * The times of blocks may lag behind the clock, so a block's age counts from the least delay that any block has had.
+   * A block's `delayMs` is its age on arrival, by the time in its header. On some chains those times lag, so that every
+   * block looks old. The least delay of any block is taken as that lag, and is subtracted.
    */
   let leastDelayMs = Number.POSITIVE_INFINITY
   const deadline = now() + withinMs
   const turn = findFirstEvent(session, { deadline, signal }, ({ event }) => {
+    // A `block` event names the next proposer. The `head` event of the same block then shows that its turn has begun.
     if (event.kind === 'block' && event.nextProposer !== undefined && !isSynced(event)) {
       leastDelayMs = Math.min(leastDelayMs, event.delayMs)
       if (event.height > highest) newest = { ...event, nextProposer: event.nextProposer }

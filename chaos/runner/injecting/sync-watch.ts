@@ -9,12 +9,15 @@ import type { Session } from '../session.ts'
 
 /** The watch is stored under this name, which no fault can have. */
 const NAME = 'unsynced.writes'
-/** The lease outlasts a slow start by this much. */
+/** A lease lasts this long, plus the time for which faults may stop the node. The margin covers a slow start. */
 const WATCH_LEASE_MS = 30_000
-/** A node refuses a lease of more than a day. */
+/** At most this much is added to a lease for stopped nodes, because a node refuses a lease of more than a day. */
 const MAX_STOPPED_MS = 12 * 3_600_000
 const RETRY_MS = 500
-/** A script announces a power loss only when it is due. Its targets are watched for this long first. */
+/**
+ * A script announces a power loss only when it is due, so no writes have been watched yet. The fault waits this long
+ * after the watch has begun, so that it has writes to drop.
+ */
 const SCRIPTED_WATCH_MS = 3_000
 
 export class SyncWatch {
@@ -37,7 +40,8 @@ export class SyncWatch {
   }
 
   /**
-   * Resolves when each target has answered, or has had its time. Does nothing in an experiment without a power loss.
+   * Starts the watch, and resolves when the first request to each target is answered or has timed out. Does nothing in
+   * an experiment without a power loss.
    */
   async start(): Promise<void> {
     if (this.#session.compiled.some(({ traits }) => traits.loses === 'unsynced-writes'))
@@ -86,7 +90,9 @@ export class SyncWatch {
     if (traits.loses !== 'unsynced-writes') return []
     const { endedAt = null, hits = [] } = record.windows.find(window => window.fault === fault.name) ?? {}
     if (endedAt !== null) return []
+    // A hit is recorded before the kill, and gets its `pid` once the node has lost power.
     const done = new Set(hits.flatMap(({ node, pid }) => (pid === undefined ? [] : node)))
+    // A fault that has not picked its targets yet may hit any node.
     return (isTentative ? testnet.nodes.map(({ name }) => name) : targets).filter(node => !done.has(node))
   }
 
@@ -122,7 +128,7 @@ export class SyncWatch {
   #renew(node: string, lossesLeft: number): void {
     if (lossesLeft === 0) return
     const { target, now, recorder, compiled } = this.#session
-    // A node that is paused or down takes no renewal.
+    // A node that is paused or down cannot accept a renewal, so the lease must outlast all faults that stop nodes.
     const stoppedMs = compiled.reduce(
       (sum, { fault, traits }) => sum + (stopsNodes(traits) ? (fault.durationMs ?? 0) : 0),
       0,

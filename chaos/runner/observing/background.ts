@@ -16,12 +16,21 @@ import type { NodeClient } from '../../target/node-client.ts'
 import type { Session } from '../session.ts'
 
 const USAGE_EVERY_MS = 2_000
-/** A node that gets little CPU time answers late, and its answer is the one that shows why. */
+/**
+ * The timeout is long, because a node that gets little CPU time answers late, and only that answer shows how long it
+ * has waited for a CPU.
+ */
 const USAGE_TIMEOUT_MS = 10_000
-/** The record keeps at most this many samples with all gauges, because each has some kilobytes. */
+/**
+ * A sample of a node's usage can include all gauges among its metrics, in which the judge looks for leaks. The record
+ * keeps at most this many such samples, because each has some kilobytes.
+ */
 const MAX_GAUGE_SAMPLES = 1_000
 const LOAD_LEASE = { lastsMs: 10_000, renewalMs: 2_000 }
-/** A timer of this length detects stalls, so the record lacks at most this much of the beginning of one. */
+/**
+ * A timer of this length detects stalls. A stall counts from when the timer was due, so its recorded start is at most
+ * this much too late.
+ */
 const STALL_TICK_MS = 100
 
 /** Computing the workload's figures takes longer as the run goes on, so a long run publishes them less often. */
@@ -73,6 +82,8 @@ export async function sampleUsage(
     for (const client of clients.values())
       if (!pending.has(client.name)) pending.set(client.name, sample(client, { selectors, withGauges }))
     await pause(everyMs, signal)
+    // The runner's own wait for a CPU shows how busy the machine is. The call for the services, which has another
+    // recorder, does not record that a second time.
     const own = readOwnSchedule()
     const ranNs = own.ranNs - before.ranNs
     const waitedNs = own.waitedNs - before.waitedNs
@@ -92,7 +103,10 @@ function gaugeOccasion({ experiment: { faults }, record, now }: Session, everyMs
   const repeated = faults.filter(({ repetition }) => (repetition?.times ?? 0) >= MIN_LEAK_REPETITIONS)
   const latest = record.phases.at(-1)
   if (repeated.length === 0 || !latest) return undefined
+  // The number in the text grows after 1, 3, 7, 15 and so on intervals of the phase.
   if (latest.phase !== 'inject') return `${latest.phase} ${Math.floor(Math.log2(1 + (now() - latest.at) / everyMs))}`
+  // These are the repetitions whose successor is due before the next sample. Their number grows by one with the last
+  // sample of each repetition.
   const ending = repeated.filter(({ name, atMs, repetition }, index) => {
     const window = record.windows.find(({ fault }) => fault === name)
     const next = repeated[index + 1]

@@ -22,7 +22,8 @@ export async function whyUnreachable(session: Session, fault: ExperimentFault): 
   if (name === undefined) return undefined
   const running = watchedNodes(fault, testnet.nodes).filter(node => !session.isStopped(node.name))
   const asked = [...Map.groupBy(running, ({ group }) => group).values()].map(([first]) =>
-    // A node that does not answer is another problem.
+    // The nodes of a group run the same program, so one of each is asked. One that does not answer gives no reason, and
+    // so counts as able to reach the function.
     clients
       .get(required(first, 'the first node of a group').name)
       ?.whyNoFunction(name, { signal, timeoutMs: READ_WITHIN_MS })

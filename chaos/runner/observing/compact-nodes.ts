@@ -34,8 +34,8 @@ const MAX_STATUS_BYTES = 1_024 * 1_024
 const MAX_KEPT_LISTS = 256
 const MAX_KEPT_HASHES = 16_384
 /**
- * A status waits this share of its time limit for a list that another node is sending, and then requests it from its
- * own node.
+ * If a status names a list that is already being fetched from another node, it waits for that request for this share of
+ * its time limit. That node may be paused or slow, so it then requests the list from its own node.
  */
 const SHARED_WAIT = 1 / 4
 
@@ -71,6 +71,7 @@ export class CompactReaders {
   async #expandStatus(value: Unchecked, base: string, options: NodeCallOptions): Promise<NodeStatus> {
     const members = value?.validators?.members
     const missing = value?.consensus?.missing
+    // A text in place of a list is its digest. The status is checked with empty lists there, which are filled in below.
     const status = checkedNodeStatus({
       ...value,
       ...(typeof members === 'string' && { validators: { ...value?.validators, members: [] } }),
@@ -105,6 +106,7 @@ export class CompactReaders {
     if (known) return known
     const reading = readList(name, digest, base, options)
     const settled = reading.catch(() => undefined)
+    // Other statuses can wait for this request. It replaces an earlier request only once it has succeeded.
     if (!shared) this.#lists.set(key, settled)
     const list = await reading
     this.#lists.set(key, settled)
@@ -122,7 +124,8 @@ async function readList(name: ListName, digest: string, base: string, options: N
 /** Resolves to undefined when the promise has not resolved in time. */
 function within<T>(ms: number, promise: Promise<T>): Promise<T | undefined> {
   return new Promise(resolve => {
-    // `setImmediate` lets an answer that has arrived meanwhile be read first.
+    // If this process was busy, the timer may fire while the answer already waits in a socket. `setImmediate` lets
+    // Node.js read that answer first.
     const timer = setTimeout(() => setImmediate(resolve, undefined), ms)
     void promise.then(resolve).finally(() => clearTimeout(timer))
   })
@@ -153,7 +156,8 @@ export function compactLinks(endpoint: NodeEndpoint): NodeStore<LinkRow> {
         }
       }
       if (accepted.get(id) === classes && (await isAccepted('POST', '/lease', { endsAt }))) return
-      // A request that gets no answer may still have changed the rule.
+      // The next request may replace the node's rule even if its answer gets lost. So the old entry is forgotten first,
+      // and the rule is sent in full until the node has confirmed it.
       accepted.delete(id)
       const short = packed.getOrInsertComputed(classes, packedClasses)
       if (!short || !(await isAccepted('PUT', '', { id, endsAt, ...short }))) await plain.put(row, options)

@@ -9,8 +9,8 @@ const KINDS = 'head,block,reorg,finalized,equivocation,peer,mesh,snapshot,start,
 const TRIGGER_KINDS = 'sync,voted,failpoint,released'
 const RECONNECT_MS = 250
 /**
- * While a fault waits for an event, the stream reconnects this quickly, because a node may have synced a moment after
- * its restart.
+ * In a run in which a fault waits for an event, the stream reconnects this quickly. A node may sync within a moment of
+ * its restart, and a fault that waits for `syncing` must hear of that before the sync is over.
  */
 const TRIGGER_RECONNECT_MS = 50
 
@@ -34,12 +34,14 @@ export async function collectEvents(
     kinds: triggers ? `${KINDS},${TRIGGER_KINDS}` : KINDS,
     onEvent: event => {
       recorder.event(client.name, event)
-      // An alarm may be older than the stream.
+      // `lastAt` becomes the start of the next gap. Alarms and assertions do not move it, because a node sends its old
+      // ones again on each new stream, with their old times.
       if (event.kind !== 'alarm' && event.kind !== 'assertion') lastAt = event.at
     },
     onGap: () => recorder.gap(client.name, lastAt, now()),
     untilRetry: async () => {
       const stepMs = triggers ? TRIGGER_RECONNECT_MS : RECONNECT_MS
+      // This waits for `RECONNECT_MS` in steps, and ends after any step at which the recorder has a listener.
       for (let ms = 0; ms < RECONNECT_MS && (ms === 0 || !recorder.listeners?.size); ms += stepMs)
         await pause(stepMs, signal)
     },

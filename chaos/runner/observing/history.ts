@@ -51,15 +51,16 @@ export async function withinPhase<T>(
  * alike.
  */
 export async function readHistoryBefore(session: Session, signal: AbortSignal): Promise<void> {
-  // A young chain has few blocks, and no fork replaces final ones.
+  // With instant finality no fork replaces a block, so only the newest is left out. That matters here, because the
+  // chain may still have very few blocks.
   const tipBlocks = session.testnet.finality === 'instant' ? 1 : TIP_BLOCKS
   const [reading] = await readCommonChain(session, targetsFirst(session).slice(0, 1), signal, tipBlocks)
   if (reading) session.recorder.set({ historyBefore: reading })
 }
 
 /**
- * Records what the nodes serve now. A reading is work for a client, so after errors only the nodes that had one are
- * read again.
+ * Records the old blocks that the nodes serve now, or only the nodes in `only`. If the previous call had errors, its
+ * good readings are kept and those nodes are not read again, because a reading is much work for a client.
  */
 export async function readHistory(session: Session, signal: AbortSignal, only?: readonly string[]): Promise<void> {
   const { record } = session
@@ -90,6 +91,7 @@ async function readCommonChain(
 ): Promise<RunRecord['history']> {
   const { sampler, now } = session
   const last = sampler.lastAnswered
+  // `top` is the highest height to read: `tipBlocks` below the highest block that all nodes have in common.
   const top = last?.views[0] ? heightBelow(last.views[0], commonHeight(last), tipBlocks) : 0
   const readings = (top < 1 ? [] : clients).map(async client => {
     const reading = { node: client.name, ...(await readOldBlocks(client, top, signal)), upTo: top, at: now() }
@@ -137,7 +139,8 @@ export async function readOldBlocks(
     }
   }
   for (const from of pageStarts(top)) await read(from)
-  // A node that keeps few blocks may refuse every page.
+  // A node that prunes may keep fewer blocks than a page has, and so refuse every page. It is then asked for the block
+  // at `top` alone.
   if (blocks.length === 0) await read(top)
   return { blocks, ...(problem !== undefined && { problem }), ...(isRefused ? { refusals: 1 } : {}) }
 }

@@ -56,7 +56,8 @@ export class ServiceWatch {
     const sampler = new Sampler(clients, this.#recorder, { intervalMs: session.interval(SAMPLE_MS), now })
     sampler.start(round => {
       session.sampled(round)
-      // A service that waits for its nodes has no status yet, but must have its link rules before it starts.
+      // Link rules are normally sent again when a process answers. But a service has no status while it waits for its
+      // nodes, and must have its rules before it starts. So a silent service gets them in every round.
       for (const name of round.silent) for (const renew of session.renewals.values()) void renew(name)
     })
     await Promise.all([
@@ -96,7 +97,10 @@ export class ServiceWatch {
     return (await Promise.all(waits)).every(Boolean)
   }
 
-  /** Records how far a service gets while a fault builds two branches, so that the judge knows what it had of them. */
+  /**
+   * Records the service's height and hash while a fault builds two branches for a reorg. That shows the judge whether
+   * the service had indexed blocks of the branch that is then reverted.
+   */
   async #readDuringReorgs(service: RunService): Promise<void> {
     const { name, hasProgress } = service
     const { signal } = this.#stopped
@@ -108,7 +112,8 @@ export class ServiceWatch {
       const asked = this.#clientOf(name).reading(undefined, { signal, timeoutMs: READ_WITHIN_MS })
       const progress = (await asked.catch(() => undefined))?.progress
       if (!progress || (progress.height === known?.height && progress.hash === known?.hash)) continue
-      // A reading from after the faults must be compared with the node, which this one was not.
+      // The faults may have ended during the request. The judge expects every later reading to include a comparison
+      // with a node, and this one has none, so it is dropped.
       if (this.#session.enteredAt('heal') !== undefined) return
       this.#recorder.append({
         kind: 'reading',

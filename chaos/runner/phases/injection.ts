@@ -13,8 +13,8 @@ import type { Session } from '../session.ts'
 import { abortForJudge, healBeforeStage, laterStageOf, untilFailed } from './recovery.ts'
 
 /**
- * The heals before and after a last stage and the final observation usually take this many block intervals, plus
- * `ENDING_MS`.
+ * Besides its faults, a last stage needs time for the heal before it, the heal after it and the final observation.
+ * Together these usually take this many block intervals, plus `ENDING_MS`.
  */
 const ENDING_BLOCKS = 12
 const ENDING_MS = 10_000
@@ -32,11 +32,13 @@ export async function injectFaults(session: Session, endsBy = Number.POSITIVE_IN
   await injectStage(session, stages[0] ?? [], firstStart)
   for (const faults of stages.slice(1)) {
     const { atMs } = laterStageOf(faults)
+    // The time is checked again after the heal, which may have taken longer than usual.
     const mayBegin =
       endsInTime(session, faults, endsBy) &&
       (await healBeforeStage(session, faults).catch(error => abortForJudge(session, error))) &&
       endsInTime(session, faults, endsBy)
     if (!(await session.shared.beforeStage(mayBegin))) return
+    // The times of faults count from the start of the first stage. That start is shifted so that this stage begins now.
     await injectStage(session, faults, session.now() - atMs)
   }
 }
@@ -48,8 +50,8 @@ const endsInTime = ({ testnet }: Session, faults: readonly CompiledFault[], ends
 /** Runs the faults of one stage side by side, each after the one that it waits for. Resolves when all are over. */
 async function injectStage(session: Session, faults: readonly CompiledFault[], startedAt: number): Promise<void> {
   const runs = new Map<string, Promise<void>>()
-  // A stage that sends transactions ends as soon as the run has failed, because further transactions would only bury
-  // the one that caused the failure.
+  // A stage that sends transactions ends as soon as the run has failed. Further transactions would only make it harder
+  // to find the one that caused the failure.
   const over = new AbortController()
   const watching =
     faults.some(onlySends) &&

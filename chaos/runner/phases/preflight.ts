@@ -110,7 +110,8 @@ async function inspectNodes(session: Session, gaps: readonly string[]): Promise<
     [...testnet.nodes, ...withServicesAsNodes(testnet).nodes].map(async ({ name, peerId, joins }) => {
       const client = clients.get(name)
       const service = servicesOf(testnet.nodes).find(each => each.name === name)
-      // A service that the Testnet does not describe may be a one-off task, or unable to run in a private copy.
+      // Only a service that the Testnet does not describe, as in a Compose project, has `neededBy`. It may be a one-off
+      // task, or unable to run in Trellis' private copy of the project. So it must answer only if a fault targets it.
       const isRequired = !service?.neededBy || compiled.some(({ targets }) => targets.includes(name))
       if (service?.mayFinish && hasFinishedTask(target.exits().filter(({ node }) => node === name)))
         return isRequired && problems.push(`${name} has finished, so no fault can hit it; select a service that runs`)
@@ -141,8 +142,10 @@ async function inspectNodes(session: Session, gaps: readonly string[]): Promise<
     }),
   )
   problems.push(...(await runProblems(session)))
-  // In a later round of a soak, a node that does not answer is a matter for the judge.
+  // In a later round of a soak test, a silent node is no reason to refuse the run. It may have crashed since the
+  // previous round, and the judge must report that as a failure.
   if (session.record.previous) return { problems, awaited: [], mayPass: false }
+  // A node that joins later may be silent until its height or time to join is clearly past.
   const missing = silent.filter(({ joins }) => !joins || isOverdue(joins, highest, now(), testnet.blockIntervalMs))
   return {
     problems: [...problems, ...closedPorts.values(), ...(missing.length > 0 ? [silenceText(missing)] : [])],

@@ -167,7 +167,9 @@ async function watchUntilWell(session: Session, next: readonly CompiledFault[], 
 }
 
 /**
- * Reads and judges the old blocks of one node that the next stage restarts or wipes, because that might repair them.
+ * Reads and judges the old blocks of one node that the next stage restarts or wipes. If the faults so far have damaged
+ * those blocks, that stage might repair them before the end of the run reads them. It prefers a node that will be
+ * wiped, and then the one that a fault has hit last.
  */
 async function judgeOldBlocks(session: Session, next: readonly CompiledFault[], latest: number) {
   const { record, recorder } = session
@@ -179,12 +181,15 @@ async function judgeOldBlocks(session: Session, next: readonly CompiledFault[], 
   if (node === undefined) return undefined
   await withinPhase(session, latest, signal => readHistory(session, signal, [node]))
   const result = judgeStage(session.history(), ['history'])
-  // The end of the run needs readings of its own.
+  // A good reading is removed from the record, or `readTheEnd` would take it for its own and not read the blocks again.
   if (!result.hasFailed && result.open.length === 0) recorder.set({ history: [] })
   return result
 }
 
-/** Returns the history of the present stage. The earlier ones are read again only if it would end the run. */
+/**
+ * Returns the history of only the present stage, which is quicker to judge than that of a long run. It returns the
+ * whole history in the first stage, if no fault of this stage has begun, or if this stage alone would end the run.
+ */
 function readLatest(session: Session): { history: RunHistory; isWhole: boolean } {
   const { healedIn, record, recorder } = session
   const stage = healedIn && historySince(record, recorder.observations, healedIn)
@@ -201,8 +206,9 @@ export const stepAfterStage = oncePerHistory((history): 'next' | 'wait' | 'end' 
   const { faults, deadline, launches, lastRoundAt, record } = history
   const heal = healOf(history)
   if (hasFailedBeforeHeal(history)) return 'end'
-  // It may be that no fault has begun so far.
+  // Without `faults`, no fault has begun so far, so there is nothing to heal from and the next stage may begin.
   if (heal || !faults) return (heal?.at ?? 0) <= deadline ? 'next' : 'end'
+  // While Trellis is still starting a client, the deadline cannot be known yet, so the heal gets its time once more.
   const isLaunching = launches.some(({ to }) => to === Infinity)
   return lastRoundAt > deadline + (isLaunching ? record.experiment.heal.withinMs : 0) ? 'end' : 'wait'
 })
@@ -234,20 +240,25 @@ export async function recover(session: Session, own?: OwnWorkload): Promise<void
     // The deadline moves if Trellis needs time to start a client.
     const { deadline } = history
     const heal = staysApart ? undefined : healOf(history)
-    // A script may go on long after its last fault, and the last transactions are sent only then.
+    // The observation counts from the heal, or from the deadline if that comes first. It never counts from before this
+    // phase, because a script may go on long after its last fault, or from before the other chains have settled.
     const healedAt = Math.max(
       Math.min(deadline, heal?.last.at ?? deadline),
       required(session.enteredAt('heal'), 'the start of the heal'),
       settledAt,
     )
-    // What goes wrong at a boundary gets as much time to show as what the faults have caused.
+    // If the run waits for a boundary, such as the end of an epoch, it counts from that crossing. A bug at the boundary
+    // then has as much time to show as one that the faults have caused.
     const boundaries = boundaryWaitOf(history)
     const since = Math.max(healedAt, boundaries?.crossedBy ?? 0)
-    // Only readings from after the deadline show that a service has missed it.
+    // At `latest` the observation ends even if findings are open. With services it goes on beyond the deadline, because
+    // only a reading from after the deadline shows that a service has missed it.
     const latest = Math.max(
       deadline,
       (session.services.clients.size === 0 ? since : Math.max(since, deadline)) + settleMs(experiment, testnet),
     )
+    // The observation lasts at least until `enough`. Judging all stages is slow, so until then only the present stage
+    // is read, and `healed` counts as open.
     const enough = heal ? Math.min(deadline, heal.last.at) + observeMs(experiment, testnet) : deadline
     if (heal && session.enteredAt('observe') === undefined) session.enter('observe', awaitedText(['healed']), null)
     const whole = isWhole ? history : now() >= enough && session.history()
@@ -255,12 +266,14 @@ export async function recover(session: Session, own?: OwnWorkload): Promise<void
     if (now() < latest) open = whole ? openFindings(whole) : ['healed']
     const missing = open.filter(id => !readAtTheEnd.includes(id))
     const isNearlyOver = missing.length === 0
-    // Few runs come near the limit of the observation, so it is shown only when they need more than the usual time.
+    // Few runs come near `latest`, so the screens count down to it only when a run needs more than the usual time.
     const watchedUntil = Math.max(enough, boundaries?.observedUntil ?? 0)
     if (heal) session.waitUntil(now() < watchedUntil || isNearlyOver ? null : latest, awaitedText(missing, boundaries))
-    // The time of the heal is over, and a second countdown would look like more of it.
+    // The network has missed its deadline. A second countdown would look as if it still had time to heal.
     else if (now() >= deadline) session.waitUntil(null, 'the last evidence')
-    // Without transactions, a chain that makes no empty blocks could not show the rest.
+    // Sending stops shortly before the usual end, so that the mempools can drain. A chain that makes no empty blocks
+    // would then stand still, and could not close the open findings. So it gets transactions until shortly before
+    // `latest`, as does a network that has not healed.
     const drainsAt = (heal && testnet.emptyBlocks ? watchedUntil : latest) - DRAIN_BLOCKS * testnet.blockIntervalMs
     const nodes = heal ? targetsFirst(session).slice(0, PROBED_NODES) : []
     const last = { since, nodes: nodes.map(({ name }) => name) }
@@ -269,7 +282,8 @@ export async function recover(session: Session, own?: OwnWorkload): Promise<void
     session.workload.windDown(isDraining ? last : undefined)
     if (isNearlyOver) await withinPhase(session, latest, over => session.workload.readTheEnd(now() >= latest, over))
     if (isNearlyOver && (staysApart || (await readTheEnd(session, heal !== undefined, latest)))) return
-    // A look at all stages of a long run takes time, and a few seconds more do not matter there.
+    // A look at all stages of a long run is slow, so the next one waits for a hundredth of the run's length, and at
+    // most for `UNHEALED_LOOK_MS`.
     const restMs = whole && !isWhole ? Math.min(UNHEALED_LOOK_MS, (now() - whole.began) / 100, latest - now()) : 0
     await pause(Math.max(restMs, heal && now() + lookMs >= enough ? lookMs : 2 * lookMs), signal)
   }
@@ -279,12 +293,14 @@ export async function recover(session: Session, own?: OwnWorkload): Promise<void
 async function readTheEnd(session: Session, isHealed: boolean, latest: number): Promise<boolean> {
   const { record, now } = session
   const isLate = now() >= latest
-  // A restart by hand looks like a crash until it is recorded.
+  // If a person has restarted a node, the judge would take that for a crash until the interruption is recorded.
   session.noteExits()
   let lookedAt = now()
   let open = isLate ? [] : openFindings(session.history())
   if (open.some(id => id !== 'history')) return false
-  // A reading takes seconds, in which a network can become unsettled again by chance. So a good one is not repeated.
+  // The old blocks are read if that has not been done, if `history` is still open, or if the time is up. A good reading
+  // is not repeated otherwise. It takes seconds, in which an ordinary fork can reopen a finding, so the run might never
+  // end.
   if (isHealed && (record.history.length === 0 || open.length > 0 || isLate)) {
     await withinPhase(session, latest, signal => readHistory(session, signal))
     lookedAt = now()

@@ -43,6 +43,7 @@ export interface ScriptedChain {
   readonly prepare: PrepareFault
 }
 
+/** One fault that the script has asked for. It is not a step in the sense of a user's command. */
 interface Step {
   /** This is the fault with the time at which it began, and with its real duration once it is over. */
   spec: FaultSpec
@@ -64,7 +65,8 @@ export async function injectScript(
   const sessions = chains.map(({ session }) => session)
   const startedAt = now()
   const limitMs = Math.max(...sessions.map(({ compiled }) => endOf(compiled)))
-  // The interval follows from the planned experiment, which the record is about to lose, so it is stored by itself.
+  // The interval between samples normally follows from the experiment in the record. `revise` is about to replace that
+  // experiment, so the interval is recorded explicitly.
   for (const { recorder, sampler } of sessions) recorder.set({ sampleMs: sampler.intervalMs })
   const steps = new Map<string, Step>()
   const running: Promise<void>[] = []
@@ -88,6 +90,7 @@ export async function injectScript(
     const forbidden = script.whyForbidden?.(written)
     if (forbidden !== undefined) return abort(forbidden)
     const atMs = now() - startedAt
+    // A fault without a duration lasts until the script lifts it, so it gets the script's whole time limit for now.
     let spec = { ...written, at: asDuration(atMs), duration: written.duration ?? asDuration(limitMs) }
     const step: Step = { spec, lift: new AbortController(), isOver: false }
     steps.set(name, step)
@@ -109,6 +112,7 @@ export async function injectScript(
     if (run && run.exitCode !== 0) abort(`the step ${name} ${commandEndText(run)}`)
     const [failure] = window?.failures ?? []
     if (failure) abort(`fault ${name} failed at ${failure.node}: ${failure.message}`)
+    // If the script has lifted the fault before its planned end, the record gets the real end and duration.
     if (window?.injectedAt && window.liftedAt && window.liftedAt <= window.plannedEnd && !staggerOf(compiledOf(name))) {
       session.recorder.evidence(name, { plannedEnd: window.liftedAt })
       step.spec = { ...spec, duration: asDuration(Math.max(MIN_DURATION_MS, window.liftedAt - window.injectedAt)) }
@@ -124,7 +128,8 @@ export async function injectScript(
     for (const fault of faults) {
       if (!steps.has(fault.name)) running.push(play(fault))
       if (signal.aborted) break
-      // The targets of a staggered fault have their own times.
+      // A fault is lifted when the script asks for that, or at the end of the script if it has no duration. A staggered
+      // fault is never lifted early, because each of its targets has its own start and end.
       const isDue = lifted.includes(fault.name) || (isComplete && durationOf(fault) === undefined)
       if (isDue && !staggerOf(compiledOf(fault.name)))
         required(steps.get(fault.name), 'the step of fault', fault.name).lift.abort()
@@ -138,8 +143,8 @@ export async function injectScript(
 }
 
 /**
- * Records the time limits of the bridges, which grow with the longest fault. The faults that a script plans are longer
- * than those that it really injects.
+ * Records new time limits for the bridges. A limit grows with the longest fault. It was first computed from the
+ * script's planned faults, which are longer than the real ones, so it is computed again from the faults so far.
  */
 export function limitTransfers({ record, recorder }: Session, bridges: readonly BridgeLimit[]): void {
   for (const [route, { bridge, withinMs }] of (record.routes ?? []).entries()) {

@@ -41,17 +41,20 @@ const PRODUCER_BLOCKS = 32
  * intervals.
  */
 const PACE_BLOCKS = 30
-/** A checkpoint that lags the head by more than this many intervals is not "finalizing". */
+/**
+ * A node does not count as finalizing if its final block is more than this many checkpoint intervals below its head.
+ */
 const MAX_FINALITY_LAG = 4
 /**
- * A measurement of the block interval ends at this standard error, or else after half of the time for the steady state.
+ * A measurement of the block interval ends when its relative standard error is this small, or else after half of
+ * `steadyState.within`.
  */
 const WANTED_ERROR = 0.08
-/** This many waits for a block must agree with a declared interval. */
+/** The block interval that the file declares is confirmed once at least this many measured intervals agree with it. */
 const CONFIRMING_WAITS = 3
 /**
- * While they disagree by no more than chance may explain, the run waits for up to this share of the time for the steady
- * state.
+ * If the measured interval is far from the declared one, but chance may still explain that, the run keeps measuring for
+ * up to this share of `steadyState.within`.
  */
 const COMPARING_SHARE = 0.8
 
@@ -73,7 +76,8 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
   const isCompared = experiment.limits?.some(({ atLeastTimes, atMostTimes }) => atLeastTimes ?? atMostTimes)
   const paceMs = isCompared ? Math.min(withinMs / 2, PACE_BLOCKS * testnet.blockIntervalMs) : 0
   const baselineMs = baselineBlocks(testnet) * testnet.blockIntervalMs
-  // The transfers wait for the generator, and the baseline should have them.
+  // The workload sends its transfers only once the generator of transactions is ready, which `loadedAt` tracks. The
+  // baseline should have the same load as the rest of the run, so it counts from then.
   let loadedAt = begun
   const isSteady = (rounds: readonly RunRound[]): true | undefined => {
     const awaitsGenerator = session.workload.awaitedGenerator !== undefined
@@ -81,6 +85,9 @@ export async function reachSteadyState(session: Session): Promise<boolean> {
     const last = rounds.at(-1)
     if (!last || now() - begun < baselineMs || !isOneHead(last)) return undefined
     if (finalizing && !isFinalizing(last, testnet)) return undefined
+    // The chain is on one head, but more of it is worth seeing: enough blocks for relative limits, a ready generator, a
+    // block of each validator, and a whole baseline under load. The run does without these if the chain is about to
+    // reach the height of a halt or a fork, which must not pass before the faults begin.
     const wantsMore =
       now() - begun < paceMs ||
       awaitsGenerator ||
@@ -166,7 +173,10 @@ function slotMsOf(session: Session, measured: MeasuredInterval): number | undefi
   return slotMs && !isFarFrom(measured, slotMs) ? slotMs : undefined
 }
 
-/** Returns whether every node has a final block that is not too far below its head. */
+/**
+ * Returns whether every node has a final block that is not too far below its head. If the file does not say how far
+ * finality usually lags, any final block is enough.
+ */
 function isFinalizing(round: RunRound, testnet: TestnetFacts): boolean {
   const isUnknown = testnet.finality === 'reported' && testnet.finalityDistance === undefined
   return round.views.every(view => {
@@ -177,7 +187,10 @@ function isFinalizing(round: RunRound, testnet: TestnetFacts): boolean {
 
 const finalizedOf = ({ digests }: RunRound, node: string): number => digests.get(node)?.finalized.height ?? 0
 
-/** Returns the validators that have not produced a block according to the events. */
+/**
+ * Returns the validators that have not produced a block according to the events. It returns none if the events name no
+ * producers, or if one leader makes all blocks.
+ */
 function withoutBlock(session: Session): string[] {
   const { record, recorder, testnet } = session
   const makers = new Set(

@@ -55,7 +55,8 @@ export class OwnWorkload {
   async start(): Promise<void> {
     const session = this.#session
     const { target, testnet, recorder, sampler, experiment } = session
-    // Blocks are read from the first sample on, so an earlier transaction could look lost.
+    // The runner reads blocks only from the height of its first sample on. A transaction that was sent before that
+    // could be in an earlier block, and would look lost.
     const sampledBy = session.now() + experiment.steadyState.withinMs
     await sampler.until(rounds => rounds.at(-1)?.views[0], sampledBy, session.signal)
     if (session.signal.aborted) return
@@ -86,7 +87,10 @@ export class OwnWorkload {
     await this.stop()
   }
 
-  /** Waits for an operation after this time. `since` completes the words "within 60 s". */
+  /**
+   * Waits for an operation that ends after this time, and gives up the workload if none comes within its timeout.
+   * `since` continues the message "reported no operation within 60 s".
+   */
   async #expectOperation(after: number, since: string): Promise<void> {
     const session = this.#session
     const { timeoutMs } = this.#program
@@ -112,7 +116,8 @@ export class OwnWorkload {
     this.#unfinished = required(lines.pop(), 'the last line').slice(0, MAX_LINE_CHARS)
     const at = Date.now()
     const operations: Operation[] = []
-    // Reading stops at a wrong line, because later operations could contradict the record only for lack of that line.
+    // Reading stops at a wrong line. If that line was a write, for example, a later read of its value would look like a
+    // wrong answer of the node.
     for (const line of lines.values().filter(() => !this.#problem))
       try {
         this.#counts.lines++

@@ -9,16 +9,23 @@ import { tryParseJson } from '../../../foundation/json/json.ts'
 import { required } from '../../../foundation/required.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 
-/** Lines that arrive within this time may have waited in one buffer. */
+/**
+ * Lines that arrive within this time form a *burst*. They may all have waited in one buffer, so their arrival does not
+ * show when their operations ran.
+ */
 const BURST_MS = 100
-/** An operation without `start` is assumed to have begun this long before the program's previous output. */
+/** An operation without `start` is assumed to have begun this long before the previous burst of lines. */
 const ASSUMED_MS = 1_000
-/** A time below this is in seconds. One that is above it by a factor of 1,000 is in microseconds or nanoseconds. */
+/**
+ * The unit of a time is guessed from its size. A time below this value is in seconds, because as milliseconds it would
+ * be before 1974. One that is 1,000 times as large or more is in microseconds or nanoseconds.
+ */
 const LEAST_TIME_MS = 1e11
 const KIND = /"kind"\s*:\s*"(send|lookup|read|events)"/
 /**
- * Many languages print null for a field without a value, so null usually counts as absent. It is kept in these fields,
- * where it is an answer or where a default would be a guess.
+ * Many languages print null for a field without a value, so null usually counts as absent. These fields keep it. For
+ * `value` it means that the key has no value. For `outcome` and `node` it is reported as a mistake, because their
+ * defaults would be a guess.
  */
 const KEEPS_NULL = ['value', 'outcome', 'node']
 
@@ -117,6 +124,8 @@ export class ReportedOperations {
    */
   read(printed: string, at: number): Operation | undefined {
     const json = printed.trimStart().startsWith('{') ? (tryParseJson(printed) as object | undefined) : undefined
+    // The program may also print logs as JSON. A line is meant as an operation if its `kind` is one of ours, or if it
+    // has both a `kind` and an `outcome`.
     const isMeant = json && 'kind' in json && (Object.hasOwn(answerFields, `${json.kind}`) || 'outcome' in json)
     if (!json && KIND.test(printed))
       throw new Error('it is no JSON; print each operation alone on its line, and flush it')
@@ -154,14 +163,20 @@ export class ReportedOperations {
     return { changes: all.map(change => ({ ...change, key: OWN_KEY_PREFIX + change.key })) }
   }
 
-  /** Returns a span that contains the operation. Where the clocks differ it grows, which can only weaken a check. */
+  /**
+   * Returns a span on the runner's clock that contains the operation, whose line arrived at `at`. The program's clock
+   * may differ, so the span is widened. A wider span allows more answers, so it can weaken a check but not fail one.
+   */
   #timesOf({ start, end }: Line, at: number): Pick<Operation, 'start' | 'end'> {
     const { launchedAt, delayMs } = this.#place
     if (at - this.#bursts[1] > BURST_MS) this.#bursts = [this.#bursts[1], at]
     this.#behindMs = Math.min(this.#behindMs, at - (end ?? start ?? -Infinity))
-    // A time in whole seconds may have been rounded down.
+    // The end moves later by as much as the program's clock may be behind, and by a second if it may have been rounded
+    // down to whole seconds. But the operation had ended when its line arrived.
     const latest = end === undefined ? at : end + Math.max(0, this.#behindMs) + (end % 1_000 === 0 ? 1_000 : 0)
     const to = Math.max(launchedAt, Math.min(at, Math.ceil(latest)))
+    // The start moves earlier by as much as the program's clock may be ahead. If a line needs up to 50 ms (`delayMs`),
+    // and one has arrived only 20 ms after its own time, the clock may be 30 ms ahead.
     const earliest =
       start === undefined
         ? Math.min(to, this.#bursts[0]) - ASSUMED_MS

@@ -68,8 +68,8 @@ export async function runFinalChecks(session: Session): Promise<void> {
 }
 
 /**
- * Records the tries of a check. It stops at the first try if that does not succeed, and at any that breaks the check.
- * Never rejects.
+ * Makes the tries of a check, counts them, and records some of them in full. It stops if the very first try does not
+ * succeed, and at any later try that breaks the check. Never rejects.
  */
 async function runCheck(session: Session, check: UserCheck, ending: AbortSignal, onTry: () => void) {
   const { record, signal, testnet } = session
@@ -94,6 +94,7 @@ async function runCheck(session: Session, check: UserCheck, ending: AbortSignal,
       const counted = { tries: run.tries + 1 }
       onTry()
       if (exitCode === 0) {
+        // The count of kept passes starts over when a fault has begun or ended, and after a miss.
         const moments = record.windows.flatMap(({ injectedAt, liftedAt }) => [injectedAt, liftedAt])
         const seen = moments.filter(at => at && at <= to).length
         if (seen !== faultChanges || missed) {
@@ -106,9 +107,12 @@ async function runCheck(session: Session, check: UserCheck, ending: AbortSignal,
         report({ ...counted, slowestMs: Math.max(run.slowestMs, to - from), ...(isKept && { passes: [pass] }) })
         continue
       }
-      // Only the judge can say whether a fault explains the silence of a node.
+      // A request that gets no answer from a node which a fault has hit does not end the check. Only the judge can say
+      // whether that fault explains the silence.
       const mayBeDown = isUnanswered && check.node && wasHit(session, node)
+      // An exit code from 1 to 124 breaks the check. A timeout or a higher code means that the try cannot tell.
       const isLast = run.tries === 0 || ((exitCode ?? CANNOT_TELL) < CANNOT_TELL && !mayBeDown)
+      // A miss like the previous one is only counted, if it follows it closely or if a fault keeps the node down.
       const sameMiss = missed && missed.exitCode === exitCode ? missed : undefined
       if (!isLast && sameMiss && (from < sameMiss.from + KEPT_MISS_EVERY_MS || (check.node && session.isDown(node)))) {
         report(counted)

@@ -16,7 +16,7 @@ export function findUnseenSets({ eras, blocksBetween }: RunHistory): string | un
   for (const [index, era] of eras.entries()) {
     const earlier = eras[index - 1]
     if (!earlier || earlier.weights === era.weights) continue
-    // A single block in between has one of the two sets, unless the set changed with each of two blocks in a row.
+    // A single unseen block is ignored. It could have a third set only if the set changed in two blocks in a row.
     const unseen = blocksBetween(earlier.toHeight, era.fromHeight - 1)
     if (unseen > 1)
       return `no sample shows the validator set of the ${plural(unseen, 'block')} before height ${era.fromHeight}, so a forbidden change in them would pass`
@@ -38,7 +38,10 @@ export function findSoleQuorum(history: RunHistory): string | undefined {
   return undefined
 }
 
-/** Finds a fault that cut or stopped nodes while the times in the blocks may have been too early. */
+/**
+ * Finds a fault that cut or stopped nodes while the times in the blocks may have been too early. The judge uses those
+ * times to tell whether a block was made during the fault, so such a block may seem to be from before it.
+ */
 export function findLaggingBlockTimes({ record, windows }: RunHistory): string | undefined {
   const barriers = windows.filter(({ compiled: { traits } }) => traits.splitsNetwork || stopsNodes(traits))
   if (barriers.length === 0) return undefined

@@ -30,7 +30,8 @@ export function findTotalOutage(history: RunHistory): string | undefined {
 export function findUnseenLastBlock(history: RunHistory): string | undefined {
   const lacksBlock = ({ after, stops: [stop], answers: [first], last }: RestartOnData): boolean => {
     if (after === 'shutdown' || !stop || !first) return false
-    // A node that was already behind at its last answer shows nothing by being behind after the kill.
+    // Some node must have finalized the block between this node's last answer and the kill. For an earlier block, that
+    // answer shows whether the node had it.
     return history
       .events('finalized')
       .some(({ event }) => event.at > last.at && event.at < stop.from && event.height > first.status.finalized.height)
@@ -41,8 +42,8 @@ export function findUnseenLastBlock(history: RunHistory): string | undefined {
 }
 
 /**
- * Finds a fault that ended one of the further processes of a node. Trellis holds back no peers when such a process
- * starts again.
+ * Finds a fault that ended a process of a node other than its main one. When a whole node starts, Trellis holds back
+ * the traffic of its peers until it has seen the node's chain. It does not do that for a single process.
  */
 export function findRestartOfHelper(history: RunHistory): string | undefined {
   const fault = nameOfFault(
@@ -52,7 +53,10 @@ export function findRestartOfHelper(history: RunHistory): string | undefined {
   return fault && `${fault} restarted only one process of a node, so a quick sync can hide what that process lost`
 }
 
-/** Finds a power loss. The record does not show whether a write raced a sync. */
+/**
+ * Finds any power loss. Trellis may count a write as synced if it ran at the same time as a sync, and the record does
+ * not show whether that has happened.
+ */
 export function findPowerLoss(history: RunHistory): string | undefined {
   const fault = nameOfFault(history, ({ loses }) => loses === 'unsynced-writes')
   return fault && `${fault} may have kept a write that raced a sync, which a real power loss can take`

@@ -26,8 +26,8 @@ interface Stretch extends TimeSpan {
 }
 
 /**
- * Divides the time of the faults into stretches, and adds the time after the heal. `heal.within` limits the time
- * in between.
+ * Divides the time of the faults into stretches, and adds the time after the heal. The time from the last fault to the
+ * heal is left out, because `heal.within` already limits it.
  */
 const stretchesOf = oncePerHistory((history): Stretch[] => {
   const { faults, injecting, lastRoundAt, record, halts, stops } = history
@@ -60,8 +60,10 @@ function untouchedNodes(history: RunHistory, { from, faults, waitsForUpstream }:
  * `workingIn` returns.
  */
 function findWait(history: RunHistory, workingIn: (stretch: Stretch) => ReadonlySet<string>): TimeSpan | undefined {
+  // In these stretches, the working validators would have been enough to make blocks.
   const owing = stretchesOf(history).filter(stretch => owesBlocks(history, workingIn(stretch), stretch))
   const shortestLimitMs = blockWithinMs(history.record.testnet)
+  // A wait may span several stretches with different limits, and must exceed them all.
   const isTooLong = ({ from, to }: TimeSpan): boolean =>
     to - from > shortestLimitMs &&
     owing
@@ -111,8 +113,8 @@ export function findHaltWithUnknownValidators(history: RunHistory): string | und
 }
 
 /**
- * Finds a change of the validator set before the end of the faults, after which `halt` does not add up the waits of
- * a rotation.
+ * Finds a change of the validator set before the end of the faults. Where validators take turns, `halt` adds up the
+ * short waits for missing ones within one round of turns. It no longer does that once the set has changed.
  */
 export function findChangedRotation(history: RunHistory): string | undefined {
   const { record, began, faults } = history

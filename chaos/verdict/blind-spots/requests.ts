@@ -26,7 +26,10 @@ function isErrorOfHealthyNode(history: RunHistory, operation: Operation): boolea
   return isWithin(health, operation.start) && isWithin(health, operation.end)
 }
 
-/** Returns the errors that healthy nodes gave to these requests, if they are more than an accident. */
+/**
+ * Returns the errors that healthy nodes gave to these requests, or none if they are fewer than `REPEATS`. Requests that
+ * overlap in time count as one for that, because a single hiccup can fail them all.
+ */
 function repeatedErrors<Request extends Operation>(history: RunHistory, requests: readonly Request[]): Request[] {
   const errors = requests.filter(request => isErrorOfHealthyNode(history, request))
   return oneAfterAnother(errors).length >= REPEATS ? errors : []
@@ -107,9 +110,11 @@ export function findPrunedBlocks({ record }: RunHistory): string | undefined {
   const oldest = Math.min(
     ...[record.historyBefore ?? [], record.history].flat().flatMap(it => it.blocks[0]?.height ?? []),
   )
+  // A node lacks blocks if its reading had an error, or begins above the oldest block that any node has served.
   const lacking = record.history.find(
     ({ problem, blocks: [first] }) => problem !== undefined || first?.height !== oldest,
   )
+  // This node has failed a repeated question that it must answer for as long as it has the block (`isKept`).
   const refusing = record.answerChecks?.find(({ tries }) => tries?.some(it => it.isKept && it.isRepeated && it.error))
   const node = (lacking ?? refusing)?.node
   return (
@@ -130,6 +135,7 @@ export function findValuesNotReadAgain(history: RunHistory): string | undefined 
   const { log, includedIn } = workloadOf(history)
   for (const node of history.expected.filter(name => history.full.includes(name))) {
     const { processes } = timelineOf(history, node)
+    // This is the last answer before the node's last restart.
     const endedAt = processes.at(-2)?.answers.at(-1)?.at
     if (endedAt === undefined) continue
     const earlier = log.sent.filter(transaction => (includedIn(transaction)?.seenAt ?? Infinity) <= endedAt)

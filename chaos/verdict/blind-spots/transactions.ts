@@ -37,8 +37,9 @@ export function findExcusedFailures(history: RunHistory): string | undefined {
   const excused = log.sent.filter(transaction => {
     const [send] = transaction.sends
     const [execution] = keptExecutions(transaction)
-    // Only Trellis' own wallets give a cost. Of two transactions that spend the same, one is meant to fail.
+    // A send without a `cost` is from the user's workload, and not from Trellis' wallets.
     if (!execution || send?.cost === undefined || successes(transaction).length > 0) return false
+    // Of two transactions that spend the same nonce or coin, one is meant to fail.
     if (send.spends !== undefined && log.conflicts.has(send.spends)) return false
     return execution.result.isOutOfGas || execution.result.spends === undefined
   })
@@ -53,8 +54,8 @@ export function findHiddenFees({ record }: RunHistory): string | undefined {
 }
 
 /**
- * Finds transactions in the blocks of the run that the load between runs may have sent, on a chain whose gas has
- * a price.
+ * Finds transactions in the blocks that this run did not send, on a chain whose gas has a price. They may be from the
+ * *standing load*, which the nodes send between runs (`spec.load`), and which funds its own accounts there.
  */
 export function findStandingLoad(history: RunHistory): string | undefined {
   const { testnet, funding = [] } = history.record

@@ -1,11 +1,11 @@
 // Gives one finding for each bridge: once both chains have healed, every transfer has arrived once or was refunded, and
 // the money that one chain holds equals what the other has issued. A *route* is one direction of a bridge, and a
-// *reading* is one poll of its transfers on both chains. A *probe* is a transfer that is sent to show that the route
-// works.
+// *reading* is one poll of its transfers on both chains. A *payment* is the credit of a transfer on the destination, or
+// its refund on the source. A *probe* is a transfer that is sent to show that the route works.
 //
-// Two chains cannot be read at the same moment, and a chain may take back a credit. So only what two consecutive
-// readings show counts, and nothing fails before the bridge's time limit is over. But a second payment, or a transfer,
-// may vanish only together with its block.
+// Two chains cannot be read at the same moment, and a reorg may take back a credit. So a wrong state counts only if two
+// consecutive readings show it, and if it outlasts the bridge's time limit. A second payment or an unpaid transfer that
+// disappears again is still a problem, unless the chain has dropped the block that contained it.
 
 import type { Transfer } from '../../../api/testnet/bridge.ts'
 import { mayForgetBlocks } from '../../../api/testnet/promises.ts'
@@ -81,9 +81,10 @@ export const probedSince = (ends: readonly RunHistory[], healedAt: number): numb
   Math.max(healedAt, ...ends.map(lastCrossedAt))
 
 /**
- * Returns the transfers that were sent after this time, and so show whether the route has worked since then. A chain
- * may list a transfer long after it was sent. So its amount identifies the send, or its place in the order if Trellis
- * did not choose the amounts.
+ * Returns the probes: the transfers that were sent after this time, and so show whether the route has worked since
+ * then. A chain may list a transfer long after it was sent, so the time at which it appeared does not tell. Each send
+ * has its own amount, by which its transfer is found. If no amount matches, as with a bridge that lists none, the
+ * transfers are matched with the sends by their order.
  */
 export function probesOf(route: RouteRecord, since: number): SeenTransfer[] {
   const sends = route.sends.filter(({ failure }) => !failure)
@@ -104,6 +105,7 @@ export function probesOf(route: RouteRecord, since: number): SeenTransfer[] {
  */
 export function isSettledUpTo(route: RouteRecord, until: number, source: RunHistory): boolean {
   const last = route.readings.findLast(({ at, failure }) => at > until && !failure)
+  // Once a light client has expired, no transfer can be relayed any more, so those in flight are not waited for.
   const isOpen = (transfer: SeenTransfer) =>
     (isInFlight(transfer) && !last?.expired?.length) || whyWrong(transfer, route, source)
   return last !== undefined && !transfersOf(route).some(transfer => transfer.seenAt <= until && isOpen(transfer))
@@ -156,6 +158,7 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
     isLate: boolean,
   ): Answer => {
     const begun = Math.max(since, seenAt)
+    // It is too early if only the last reading shows this state, or if the bridge still has time to correct it.
     if (changedAt === at || at < begun + withinMs) return doubts('too-short', said)
     if (!isLate) return unlessDataWasTaken(fails('proof', said), ends, onRoute)
     const down = keptDown(route, all)
@@ -169,7 +172,8 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
   }
   const transfers = transfersOf(route)
   const source = endNamed(ends, from)
-  // Other programs may go on sending.
+  // Other programs may go on sending transfers, so that some are always in flight. The run waits only for those that
+  // had appeared shortly after its own last send, or after the heal if that is later.
   const lastOwnAt =
     Math.max(since, sends.at(-1)?.at ?? 0) + Math.max(...ends.map(({ record }) => followsWithinMs(record.testnet)))
   const waiting = transfers.filter(transfer => isInFlight(transfer) && transfer.seenAt <= lastOwnAt)
@@ -180,8 +184,8 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
     const at = transfer.overpaidAt ?? transfer.changedAt
     return why ? judgeProblem({ text: `${named(transfer)} ${why}`, at }, { seenAt: at, changedAt: at }, false) : []
   })
-  // A wrong transfer explains wrong totals, and names the money. So the totals must not end the run before that
-  // transfer has failed too.
+  // A wrong transfer also makes the totals wrong, but its message is more useful, because it names the transfer. While
+  // it is still only a doubt, the totals are not judged, or their failure would end the run first.
   const isExplained = wrong.length > 0 && wrong.every(({ holds }) => holds === null)
   const ofTotals = isExplained
     ? []
@@ -195,6 +199,7 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
   if (route.readings.slice(-2).every(({ failure }) => failure)) unsettled.push(unproven)
   if (expired.length > 0) {
     const trusted = expired.map(client => trustedSpan(client, source.record.timeJumps))
+    // The expiry excuses the transfers that are stuck, except one that was overdue while the client still got headers.
     const skipped = waiting.find(({ seenAt }) => trusted.every(({ from }) => seenAt + withinMs < from))
     if (skipped)
       unsettled.push(
@@ -232,7 +237,11 @@ function judgeRoute(route: RouteRecord, ends: readonly RunHistory[], all: readon
   ]
 }
 
-/** Returns the answers on the double payments that a transfer no longer has. */
+/**
+ * Returns the answers on the double payments that a transfer no longer has. One that vanished together with its block
+ * is fine. It is a doubt if a chain may have dropped blocks unseen, or if only one reading showed it. Otherwise it
+ * fails.
+ */
 function judgeTakenBack(
   { takenBack }: SeenTransfer,
   name: string,
@@ -256,8 +265,9 @@ function judgeTakenBack(
 
 /**
  * Returns a doubt if an unpaid transfer is gone from a chain that may drop blocks, unless the chain dropped a block
- * that can have contained it. Every fork takes transfers with it, and for the first of them the samples are too coarse
- * to rule out the block before the fork.
+ * that can have contained it. Certainty is not required here, unlike for a double payment. Ordinary forks drop
+ * transfers all the time, and for one in a fork's first block the samples cannot rule out that it was in the block
+ * before.
  */
 function judgeVanished(transfer: SeenTransfer, name: string, route: RouteRecord, source: RunHistory): Answer[] {
   const { sentAt: from, goneAt: to } = transfer
@@ -295,6 +305,7 @@ function unlessSentInFaults(route: RouteRecord, source: RunHistory): Answer[] {
   const { from, to, sends } = route
   const during = sends.filter(({ at }) => isWithin([faults], at))
   const blocks = blocksBetween(heightAt(rounds, faults.from), heightAt(rounds, faults.to))
+  // The source must also have shown a transfer from that time, even if a reorg has dropped it since.
   const isListed =
     probesOf(route, faults.from).length > probesOf(route, faults.to).length ||
     transfersOf(route).some(({ goneAt, seenAt }) => goneAt && isWithin([faults], seenAt))
@@ -336,8 +347,8 @@ function whyOverpaid({ arrived, refunded }: Pick<Transfer, 'arrived' | 'refunded
 }
 
 /**
- * Checks that the source holds what the destination has issued, plus what is on its way. Only a reading in which
- * nothing has moved can show that.
+ * Checks that the source holds in escrow what the destination has issued, plus what is on its way. The two chains are
+ * read at different moments, so this needs a last reading in which nothing has changed since the one before.
  */
 function judgeTotals(
   route: RouteRecord,
@@ -352,7 +363,8 @@ function judgeTotals(
   const { locked = '', issued = '' } = last.totals ?? {}
   const unpaid = transfers.filter(transfer => !isPaid(transfer) && (transfer.sent !== undefined || transfer.isPending))
   const isStill = last.transfers.length === 0 && before.totals?.locked === locked && before.totals.issued === issued
-  // Totals that keep changing without any transfer never come to rest.
+  // If no transfer has changed for the whole time limit, the totals are compared even if they still change. Otherwise a
+  // bridge that keeps issuing money without any transfer would never be judged.
   const isIdle = transfers.every(({ changedAt }) => changedAt + withinMs <= last.at) && last.totals !== undefined
   if (!(isStill || isIdle) || unpaid.some(({ sent }) => !sent))
     return [
@@ -360,6 +372,7 @@ function judgeTotals(
     ]
   const inFlight = unpaid.reduce((sum, { sent }) => sum + BigInt(required(sent, 'the amount of a transfer')), 0n)
   if (BigInt(locked) === BigInt(issued) + inFlight) return []
+  // The time limit counts from the last reading in which the totals were right, or from the last send if that is later.
   const equalAt = readings.findLast(
     ({ totals }) => totals && BigInt(totals.locked) === BigInt(totals.issued) + inFlight,
   )?.at

@@ -46,7 +46,7 @@ export function combineVerdicts(
   const byCause = withCauseFirst(all)
   const outcomes = [...byCause, ...bridges.map(outcomeOf)]
   const result = worst(...outcomes.map(outcome => outcome.result))
-  // Any other doubt may explain a gap.
+  // A gap (`untested`) comes last, because any other doubt may be the reason why a rule could not be tested.
   const deciding = outcomes
     .filter(outcome => outcome.result === result)
     .sort((a, b) => Number(a.cause?.kind === 'untested') - Number(b.cause?.kind === 'untested'))
@@ -93,8 +93,8 @@ export function combineVerdicts(
 }
 
 /**
- * Moves a chain to the front if its failure is proven to be earlier than that of the first failed chain, because it
- * then cannot be a consequence of that failure.
+ * Orders the chains so that the likely cause comes first. That is normally the failed chain furthest upstream. But a
+ * chain whose failure is a proof from an earlier time moves to the front, because it cannot be a consequence.
  */
 function withCauseFirst(chains: readonly Verdict[]): Verdict[] {
   const timeOf = ({ findings, cause }: Verdict): number | undefined => {

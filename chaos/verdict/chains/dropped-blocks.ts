@@ -24,6 +24,8 @@ export function droppedWith(history: RunHistory, route: RouteRecord, shown: Time
     failure ? [] : { node, from: at, to: route.readings[index + 1]?.at ?? Infinity },
   )
   const around = (at: number) => [readings.findLast(({ from }) => from < at), readings.find(({ from }) => from >= at)]
+  // `before` is the last reading without the transfer, `first` and `last` are the first and the last reading with it,
+  // and `after` is the first in which it is gone.
   const [before, first] = around(shown.from)
   const [last, after] = around(shown.to)
   if (!first || !last || !after) return 'none'
@@ -34,7 +36,8 @@ export function droppedWith(history: RunHistory, route: RouteRecord, shown: Time
   const whenGone = answerAfter(after)
   if (!whenShown || !whenGone) return 'none'
 
-  // The API that was read may follow the head with a delay.
+  // `heads` are the heads that the polled node had while the transfer vanished. The span begins a little before the
+  // reading `last`, because the API that was read may still have shown a branch that the node had already left.
   const vanishing = { from: Math.max(first.from, last.from - SPELL_MS), to: after.to }
   const heads = [
     ...answersOf(last.node).flatMap(({ at, chain }) => (isWithin([vanishing], at) ? headOfChain(chain) : [])),
@@ -44,15 +47,18 @@ export function droppedWith(history: RunHistory, route: RouteRecord, shown: Time
   ]
   const later = new Map(ancestry(history, headOfChain(whenGone.chain)).map(({ height, hash }) => [height, hash]))
   const isRecorded = recordedHeights(later)
-  // A node that only lags lacks blocks too, but the final chain has those.
+  // A block was dropped if it is neither on the node's later chain nor on the final chain. The second test rules out a
+  // node that only lags: it lacks blocks too, but the final chain has those.
   const isDropped = ({ height, hash }: BlockRef): boolean =>
     (isRecorded(height) || height > whenGone.chain.height) &&
     [later, history.finalChain].every(chain => chain.get(height) !== hash)
+  // The block of the transfer is not on `older`, a chain from before it appeared, and is not above `highest`.
   const older = before && answersOf(before.node).findLast(({ at }) => at <= before.from)?.chain
   const highest = Math.max(
     whenShown.chain.height,
     ...answersOf(first.node).flatMap(({ at, chain }) => (isWithin([first], at) ? chain.height : [])),
   )
+  // For each dropped branch, `ancestor` is its newest block that has remained, and `lowest` its oldest dropped block.
   const forks = heads.filter(isDropped).map(head => {
     const branch = ancestry(history, head)
     const kept = branch.findIndex(block => !isDropped(block))
@@ -61,7 +67,8 @@ export function droppedWith(history: RunHistory, route: RouteRecord, shown: Time
       lowest: required(branch.at(kept < 0 ? -1 : kept - 1), 'the branch of block', head.hash),
     }
   })
-  // The part of the branch that remains was already there before the first reading that showed the transfer.
+  // If the ancestor was there before the transfer appeared, the transfer was in a later block, and all of those were
+  // dropped. Otherwise it may have been in a dropped block, provided that one of them is low enough.
   if (forks.some(({ ancestor }) => older && ancestor && chainContains(history, older, ancestor))) return 'all'
   return forks.some(({ lowest }) => lowest.height <= highest) ? 'some' : 'none'
 }

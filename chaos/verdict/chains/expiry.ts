@@ -60,11 +60,13 @@ export function explainExpiry(
 ): Answer {
   const ends = all.filter(({ record }) => [route.from, route.to].includes(record.testnet.name))
   const connectors = connectorsOf(route, all)
+  // True if a connector on the testnet `from` uses the testnet `to`, so that a fault on that link can hinder it.
   const relaysTo = (from: string, to: string): boolean =>
     all.some(
       ({ record: { testnet } }) =>
         testnet.name === from && testnet.uses?.some(use => use.testnet === to && connectors.has(`${from}/${use.by}`)),
     )
+  // These faults may have hindered the relayer. `blocks` marks those that have certainly stopped it.
   const faults = all.flatMap(({ windows, record: { testnet } }) =>
     windows.flatMap(({ from, gone: to, record, compiled }) => {
       const link = testnetLinkOf(compiled)
@@ -94,13 +96,15 @@ export function explainExpiry(
       text,
     }))
   /**
-   * Returns the first of these obstacles, which are in chain time, if together they leave the relayer too little of the
-   * trusting period.
+   * Returns the first of these obstacles, which are in chain time, if together they cover `EXPIRY_SHARE` of the
+   * trusting period. A relayer may leave the client alone for the rest of that period, so this much can let it expire.
    */
   const firstIfEnough = (times: readonly Obstacle[]): Obstacle | undefined => {
     const parts = partsInside(times, client)
     return totalMs(unionOf(parts)) >= EXPIRY_SHARE * (client.to - client.from) ? parts[0] : undefined
   }
+  // The expiry is explained by the jumps alone, by one long halt, or by the blocking faults together with the jumps.
+  // Halts are not added up, because `standstills` also lists every ordinary wait for a block.
   const cause =
     firstIfEnough(jumps) ??
     inChainTime(ends.flatMap(standstills)).find(halt => firstIfEnough([halt])) ??

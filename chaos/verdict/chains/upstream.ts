@@ -66,6 +66,7 @@ export function upstreamOf(dependent: RunHistory, others: ReadonlyMap<string, Ru
     const behind = servicesOf(history.nodes).flatMap(service => (names.includes(service.name) ? service.uses : []))
     return { testnet, history, names: [...names, ...behind] }
   })
+  // The chain may wait while a fault hits its link to an upstream chain, and while that chain need not serve it.
   const waits = used.flatMap(({ testnet, history, names }) => [
     ...faultTimesOf(dependent, ({ fault }) => testnetLinkOf(dependent.compiled.get(fault))?.to === testnet),
     ...unservedTimes(history, names),
@@ -86,6 +87,7 @@ function revertedTimes(history: RunHistory, used: readonly string[]): number[] {
   return events('reorg').flatMap(({ node, event: { at, ancestor } }) => {
     if (!used.includes(node) || at < faults.from || ancestor.height >= height) return []
     const { answers } = timelineOf(history, node)
+    // This is the node's last answer before its chain first grew beyond the reorg's common ancestor.
     return answers[answers.findIndex(({ chain }) => chain.height > ancestor.height) - 1]?.at ?? 0
   })
 }
@@ -99,13 +101,16 @@ const faultTimesOf = ({ record }: RunHistory, matches: (window: RunRecord['windo
  */
 function unservedTimes(history: RunHistory, used: readonly string[]): TimeSpan[] {
   const { faults, injecting: from, lastRoundAt: to, names, record } = history
-  // A fault is among `faults` only when it has ended.
+  // `faults` is null until the first fault has ended. Until then, the time of every fault that has begun counts.
   if (!faults) return faultTimesOf(history, () => true)
   const nodes = new Set(used).intersection(new Set(names))
+  // In these times the upstream chain had to make blocks, and all used nodes were healthy.
   const served = coresOf(history).filter(({ healthy }) => nodes.isSubsetOf(healthy))
   const isHealed = healOf(history) !== undefined || record.experiment.expect === 'apart'
   return [
+    // A wait that reaches the last samples is not over yet.
     ...partsOutside(served, { from, to }).map(wait => (wait.to === to ? { ...wait, to: Infinity } : wait)),
+    // A used name that is not a node is a service.
     ...faultTimesOf(history, ({ targets }) => targets.some(name => used.includes(name) && !nodes.has(name))),
     ...history.interruptions.flatMap(({ node, from, to }) =>
       used.includes(node) && !nodes.has(node) ? { from, to: to ?? Infinity } : [],

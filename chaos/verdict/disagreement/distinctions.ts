@@ -91,8 +91,10 @@ function pastOf(history: RunHistory, node: string, { height, at }: Pick<Disagree
   const starts = history
     .events('start')
     .flatMap(each => (each.node === node && each.event.launchedAt <= at ? each.event : []))
+  // `fresh` is the node's last start without data. What happened before it has left nothing in the node's state.
   const fresh = starts.findLast(({ data }) => data !== 'kept')
   const since = fresh?.launchedAt ?? -Infinity
+  // The node had executed the block when a sample first showed it at that height, or at the latest at `at`.
   const shown = history.record.samples.find(
     sample => sample.node === node && sample.at >= since && (sample.status?.head.height ?? 0) >= height,
   )

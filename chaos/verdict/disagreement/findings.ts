@@ -60,7 +60,8 @@ function unfinishedDrafts({ record }: RunHistory, { id, passed, at, nodes }: Fin
   const stuck = record.samples.filter(sample => sample.at <= at + POLL_MS && (nodes?.includes(sample.node) ?? true))
   const heads = new Map(stuck.flatMap(({ node, status }) => (status ? [[node, status.head.height] as const] : [])))
   const next = Math.max(0, ...heads.values()) + 1
-  // A halt begins with the last block, and the next one takes what is sent until its proposal.
+  // The time of a halt is that of the last block. The block that never came may also contain drafts that were sent a
+  // little later, until it was proposed.
   const until = at + (id === 'halt' ? inFlightMs(record.testnet.blockIntervalMs) : 0)
   return followDrafts(record)
     .filter(draft => draft.height === next || (draft.result === 'sent' && draft.at <= until))

@@ -47,7 +47,11 @@ const isEndAtHalt = ({ halts }: RunHistory, { node, stops, last, answers }: Rest
   stops.length === 0 &&
   halts.some(halt => halt.node === node && halt.from <= (answers[0] ?? last).at && last.at <= halt.to)
 
-/** Returns what a pass has `checked`, the clauses that explain that count, and the gaps. */
+/**
+ * Returns what a pass has `checked`, the clauses that explain that count (`basis`), and the gaps. It counts the
+ * restarts in which a node was seen to keep its block. Without any, it counts the outages of all nodes that the chain
+ * has survived, and in a run without restarts the blocks of the final chain.
+ */
 export function measureCoverage(history: RunHistory, all: readonly RestartOnData[]) {
   const restarts = all.filter(restart => restart.stake || !isEndAtHalt(history, restart))
   const unpromised = findMissingCrashPromise(history.record.testnet)
@@ -81,13 +85,19 @@ export function measureCoverage(history: RunHistory, all: readonly RestartOnData
   return { basis, gaps, checked }
 }
 
-/** Returns the gap that a restart leaves, with a reason that follows the node's name. */
+/**
+ * Returns the gap that a restart leaves, with a reason that follows the node's name. `hasCheckedOthers` says that the
+ * run has checked another restart that was at least as severe. That makes up for a restart in which the node had
+ * nothing to keep, but not for one in which a loss may have gone unseen.
+ */
 function explainUnchecked(
   history: RunHistory,
   { node, outcome, last, after, start }: RestartOnData & { readonly outcome: RestartOutcome },
   hasCheckedOthers: boolean,
 ): Gap | undefined {
   if (outcome === 'kept' || outcome === 'together') return undefined
+  // A node must always keep a final block. Without one, a single node may lose blocks in a kill, so a kill matters only
+  // if all nodes have lost the block. Other ends matter if the chain promises to keep blocks by their depth.
   const isOwed = last.status.finalized.height > 0 || (after === 'kill' ? outcome === 'gone' : isSettledByDepth(history))
   if (outcome === 'no-stake' || !isOwed) {
     if (hasCheckedOthers) return undefined
@@ -128,6 +138,8 @@ const hiddenLoss = (testnet: TestnetFacts): Gap => ({
 
 /**
  * Predicts the gap that a restart of a single node would have, from a run that restarted all nodes together or none.
+ * The gap is expected if Trellis cannot hold back the peers of a starting node, or if a restart of this run could be
+ * judged only for the chain as a whole. `trellis check` reports it.
  */
 export function foreseeHiddenLoss(history: RunHistory): Gap | undefined {
   const { testnet } = history.record
@@ -163,6 +175,8 @@ export function foreseeDurabilityGaps(
   if (can(testnet, 'starts')) return partial
   const isSettled = testnet.survivesCrash === 'blocks' && !isFinalByVotes(testnet.finality)
   const { reason, fix } = hiddenLoss(testnet)
+  // Trellis cannot hold back the peers of a starting node here. So each restart of a single node leaves a gap if that
+  // node must keep a block: a final one, or after a clean restart a deep one.
   const hidden = findLoneRestarts(faults, testnet)
     .filter(({ traits }) => hasFinalBlocks || (isSettled && traits.process === 'restart'))
     .map(({ fault }) => ({ reason: `a target of the fault ${writtenName(fault)} ${reason}`, fix }))

@@ -27,8 +27,9 @@ export function checkDurability(history: RunHistory): CheckResult {
   const stretches = record.experiment.expect === 'apart' ? [] : lostStretches(history)
   const restarts = findRestarts(history)
   /**
-   * Returns the height up to which the blocks of a stretch were promised to survive a crash. Without a crash, no block
-   * may be lost.
+   * Returns the height up to which the blocks of a stretch were promised to survive a crash. That is none of them if
+   * the chain may forget blocks, and all with `survivesCrash: blocks`, unless they may never have been synced to disk.
+   * Otherwise it is the final blocks, or without finality all but the `DEEP_BLOCKS` newest.
    */
   const promisedUpTo = (stretch: LostStretch): number => {
     if (mayForget) return 0
@@ -42,6 +43,8 @@ export function checkDurability(history: RunHistory): CheckResult {
     const evidence = [`they were last seen on ${listed(nodes, 3)} ${moment(history, at)}`]
     const reorg = history.events('reorg').find(({ event }) => event.at > at && event.depth >= heights.length)
     const lostAt = reorg?.event.at ?? history.stops.find(({ from }) => from >= at)?.from ?? at
+    // The promise about crashes applies only if a process had ended by the time of the loss. Otherwise all blocks
+    // count.
     const upTo = hasEndedProcess(history, (reorg?.event.at ?? Infinity) + POLL_MS) ? promisedUpTo(stretch) : Infinity
     const count = heights.filter(height => height <= upTo).length
     // Without a reorg, the blocks were gone once the last of their nodes had stopped.
@@ -89,6 +92,8 @@ function findLoss(history: RunHistory, restart: RestartOnData): Violation | unde
     const text = `${node} lost its final block ${finalHeight} in a ${after}: \`exec.stored\` found ${found} in its data`
     return { at, nodes: [node], text }
   }
+  // The second case is a chain without final blocks that promises to keep its blocks. After a clean shutdown, a node
+  // must lack fewer than `DEEP_BLOCKS` of them, besides those that a fault allowed it to lose.
   const height = Math.min(chain.height, stored)
   if (after !== 'shutdown' || blocksAbove(last.chain, height) < DEEP_BLOCKS + mayLackBlocks) return undefined
   if (survivesCrash !== 'blocks' || highestFinalized(history.rounds) > 0) return undefined
@@ -107,17 +112,20 @@ function findNewestLoss(history: RunHistory, restart: RestartOnData): Violation 
   const newest = history
     .events('finalized')
     .findLast(each => each.node === node && each.event.at >= last.at && each.event.at < endedAt)?.event
-  // Without instant finality a node may know of a final block that it has not got.
+  // The stored height counts only with instant finality. On other chains a node may learn that a block is final before
+  // it has that block, so a lower stored height proves no loss.
   const stored = finality === 'instant' ? start?.stored?.height : undefined
   const height = Math.min(status.finalized.height, stored ?? Infinity)
+  // A height below that of the last sample is left to the other rules, so that the loss is not reported twice.
   if (!newest || height >= newest.height || height < last.status.finalized.height) return undefined
   const what = `came back from a ${after} with the final height ${height} instead of ${newest.height}`
   return { at, nodes: [node], text: `${node} ${what}, ${moment(history, at)}` }
 }
 
 /**
- * Returns whether the lost blocks may never have been synced to disk. A client need not sync a block before it is
- * final, but a node that was only killed still has what it wrote.
+ * Returns whether the lost blocks may never have been synced to disk, which a client need not do before they are final.
+ * That excuses the loss only if some of their nodes lost unsynced writes, as in a power loss, and a fault deleted the
+ * data of all the others. A node that was only killed still has what it wrote, and should have kept the blocks.
  */
 function mayBeUnsynced(history: RunHistory, { nodes, at, since = 0 }: LostStretch): boolean {
   const others = nodes.filter(node => !mayHaveLostWrites(timelineOf(history, node), { from: since, to: at }))

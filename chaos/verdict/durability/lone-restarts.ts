@@ -41,7 +41,8 @@ function mayOverlap(planned: PlannedEnd, other: PlannedEnd, byName: FaultsByName
   const { fault } = planned.compiled
   const { fault: otherFault } = other.compiled
   if (fault.stage?.number !== otherFault.stage?.number) return other.to === Infinity
-  // Only the run shows when a trigger comes.
+  // The time of a fault with a trigger is unknown before the run. It may overlap with any other fault of its stage,
+  // unless one of the two waits for the other.
   const isOrdered = fault === otherFault || waitsFor(fault, otherFault, byName) || waitsFor(otherFault, fault, byName)
   if ((fault.when || otherFault.when) && !isOrdered) return true
   return other.from <= planned.to && planned.from <= other.to
@@ -53,7 +54,8 @@ export function findLoneRestarts(faults: readonly CompiledFault[], { nodes }: Te
   const all = ending.flatMap(plannedEnds)
   const byName = new Map(faults.map(({ fault }) => [fault.name, fault]))
   const isAlone = (planned: PlannedEnd): boolean => {
-    // Each target that is picked during the run may be one more node.
+    // A target that is picked during the run is only a placeholder so far. It may turn out to be any node, so each
+    // counts as one more node that is down.
     const down = all
       .filter(other => mayOverlap(planned, other, byName))
       .map(end => (end.compiled.isTentative ? end : end.node))

@@ -14,7 +14,7 @@ import { commonHeight, hashAt, heightBelow } from '../../model/chain/convergence
 export interface LostStretch {
   readonly fromHeight: number
   readonly toHeight: number
-  /** The height of each block. */
+  /** The height of each block, the highest first. */
   readonly heights: readonly number[]
   /** When the last node was seen with the blocks. After a reorg, it is when all nodes were last seen with them. */
   readonly at: number
@@ -27,6 +27,7 @@ export interface LostStretch {
 /** Returns the stretches of agreed blocks that are gone, earliest first. */
 export function lostStretches(history: RunHistory): LostStretch[] {
   const inCrashes = lostInCrashes(history)
+  // Both functions may find the same loss, which must count only once.
   const isCounted = ({ toHeight }: LostStretch): boolean => inCrashes.some(({ fromHeight }) => fromHeight <= toHeight)
   return [...abandoned(history).filter(stretch => !isCounted(stretch)), ...inCrashes]
 }
@@ -37,11 +38,13 @@ export function lostStretches(history: RunHistory): LostStretch[] {
  */
 function abandoned(history: RunHistory): LostStretch[] {
   const { rounds, faults, finalChain, record, names: nodes } = history
-  // A chain may have to give up all that it derived from blocks which another chain reverted. `fork` still guards its
-  // final blocks.
+  // `agreed` is the last round before the faults in which all nodes answered. If this chain depends on another one that
+  // had a reorg, it may have to give up all that it derived from the reverted blocks, as a rollup does. The round must
+  // then be older than those blocks. The finding `fork` still guards this chain's final blocks.
   const until = Math.min(faults?.from ?? -Infinity, record.upstream?.revertedSince ?? Infinity)
   const agreed = rounds.findLast(({ at, views, silent }) => at <= until && views.length > 0 && silent.length === 0)
-  // An attacker is not sampled, so it may have had a branch of its own by then.
+  // An attacker is not sampled, so it may already have had a hidden branch in that round. A later switch to that branch
+  // would be an ordinary reorg.
   if (!agreed || record.testnet.attackers?.length) return []
   const first = required(agreed.views[0], 'the first chain of round', agreed.round)
   const lastAnswered = rounds.findLast(({ views }) => views.length > 0)
@@ -84,6 +87,8 @@ function lostInCrashes(history: RunHistory): LostStretch[] {
   const final = history.finalChain
   const [[finalHeight, finalHash] = [0, '']] = final
   const finalMadeAt = history.blocks.known.get(finalHash)?.madeAt ?? 0
+  // Step 1: find the *tips*. A tip is the newest common block of a round in which at least half of the nodes answered,
+  // if that block is not on the final chain.
   const tips = new Map<string, BlockRef & { readonly at: number }>()
   for (const round of rounds) {
     const height = 2 * round.views.length >= names.length ? commonHeight(round) : -1
@@ -91,11 +96,14 @@ function lostInCrashes(history: RunHistory): LostStretch[] {
     const hash = view && hashAt(view, height)
     if (hash !== undefined && final.get(height) !== hash) tips.getOrInsert(hash, { hash, height, at: round.at })
   }
+  // Step 2: follow each tip down to the *root* of its branch, which is the oldest block that the chain has left. For
+  // each root, keep the longest branch.
   const forks = new Map<string, { readonly root: BlockRef; readonly heights: readonly number[] }>()
   const isRecorded = recordedHeights(final)
   for (const tip of tips.values()) {
     const branch = ancestry(history, tip, 1).filter(({ height }) => height > 0)
-    // Only another block at the same height, or a younger one below it, proves that the chain has left a branch.
+    // The chain has left a block if the final chain has another one at that height. For a block above the final head,
+    // that head must have been made after the tip was seen. Otherwise the last nodes that answered may only be behind.
     const root = branch.findLast(({ hash, height }) =>
       isRecorded(height) ? final.get(height) !== hash : height > finalHeight && tip.at < finalMadeAt,
     )
@@ -103,15 +111,19 @@ function lostInCrashes(history: RunHistory): LostStretch[] {
     const heights = branch.slice(0, branch.indexOf(root) + 1).map(({ height }) => height)
     if (heights.length > (forks.get(root.hash)?.heights.length ?? 0)) forks.set(root.hash, { root, heights })
   }
+  // Step 3: keep the branches that were lost in a crash, and not left in an ordinary reorg. `replacement` is the block
+  // of the final chain in the place of the root.
   return [...forks.values()].flatMap(({ root, heights }) => {
     const replacement = history.blocks.known.get([...final].findLast(([height]) => height >= root.height)?.[1] ?? '')
     const ends = names.flatMap(node => lastTimeWithBlock(history, node, root) ?? [])
-    // A node may also have left the branch for a longer one as soon as it had started again.
+    // Another chain after a restart is no proof of a loss: the node may have kept the branch, and left it for a longer
+    // one before its first answer. A shorter chain is proof, and so is a node that made the replacement itself.
     const isForgotten = ends.some(
       ({ node, how }) => how === 'shrank' || (how === 'restarted' && node === replacement?.maker),
     )
     const at = Math.max(...ends.map(end => end.at))
-    // But if all stopped together with the block, nobody had such a branch, however quickly the chain has grown again.
+    // It is also proof if all nodes had the block until they stopped together, and the replacement appeared only
+    // afterwards. No node can then have had a longer branch, unless an attacker or an outside validator made it.
     const isFromOutside = history.record.testnet.attackers?.length || (replacement?.isSigned && !replacement.maker)
     const isRegrown =
       ends.length === names.length &&
@@ -133,8 +145,12 @@ function lostInCrashes(history: RunHistory): LostStretch[] {
 }
 
 /**
- * Returns when the node last had the block, and `how` that ended. Either the node `kept` its data, or a new process had
- * another chain, which was shorter (`shrank`) or not (`restarted`). Returns undefined if the node never had the block.
+ * Returns when the node last had the block, and `how` that ended:
+ * - `kept`: the node lost no data. It left the block in a reorg, or never answered again but still has its disk.
+ * - `shrank`: a new process had a shorter chain, or the node was wiped and never answered again.
+ * - `restarted`: a new process had another chain that was not shorter.
+ *
+ * Returns undefined if the node never had the block.
  */
 function lastTimeWithBlock(history: RunHistory, node: string, block: BlockRef) {
   const answers = timelineOf(history, node).processes.flatMap(process => process.answers)

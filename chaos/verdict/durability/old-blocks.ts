@@ -34,7 +34,8 @@ export function checkOldBlocks(history: RunHistory): CheckResult {
   const isYoung = history.finalChain.size <= DEEP_BLOCKS + MAX_LAG_BLOCKS
   const unread = { reason: 'no old blocks were read', fix: 'lengthen `heal.observe`, so that the chain has some' }
   if (answers.length + blocks === 0)
-    // Where the runner found the chain too short to read, it waits for more blocks.
+    // Nothing was read. If the chain is still too short for that, the answer is open, so that the runner waits for more
+    // blocks.
     return healOf(history) ? { answers: [passes(unread.reason, isYoung)], gaps: [unread] } : { answers }
   return {
     answers: orPasses(answers, `${plural(blocks, 'old block')} read again from ${plural(settled.length, 'node')}`),
@@ -58,14 +59,17 @@ function missingBlocks(history: RunHistory, reading: Reading, all: readonly Read
   const served = new Set(blocks.map(({ height }) => height))
   const oldestServed = Math.min(...served)
   const newest = Math.max(...served)
+  // The node was asked for these heights and did not serve them, although they have a block: another reading has it, or
+  // the node's own events have shown it. `by` names the node that had the block.
   const lacking = [historyBefore ?? [], all]
     .flat()
     .flatMap(reading => reading.blocks.map(({ height }) => ({ by: reading.node, height })))
     .concat(keptBlocks(history).flatMap(({ height, arrivals }) => (arrivals.has(node) ? { by: node, height } : [])))
     .filter(({ height }) => wasAsked(height) && !served.has(height))
     .sort((a, b) => a.height - b.height)
-  // Heights may have gaps, so only another reading or a parent shows that a block is missing. Pages that touch are
-  // one range.
+  // On a chain that skips heights, as with empty slots, a missing height alone proves nothing. But a block whose parent
+  // is not the served block below it shows that one is missing. That holds only if all heights between the two were
+  // requested: they are in one page, or in pages that touch.
   const orphan = blocks.slice(1).find(({ height, parent }, index) => {
     const below = required(blocks[index], 'old block', index)
     const isOneRange = starts.every(start => start <= below.height || start > height || wasAsked(start - 1))
@@ -73,12 +77,15 @@ function missingBlocks(history: RunHistory, reading: Reading, all: readonly Read
   })
   const hole = lacking.find(({ height }) => height > oldestServed)?.height
   const missing = hole ? `block ${hole}` : orphan && `the parent of block ${orphan.height}`
-  // A request that fails takes its whole page with it. A node that prunes may answer one for its oldest blocks with
-  // an error.
+  // A request that fails takes its whole page with it, so an error may explain the missing blocks. It does not explain
+  // a hole in a page that was served in part. And it is harmless if the chain prunes, and the node serves everything
+  // from some height up to the top.
   const pageOf = (height: number) => starts.findLast(start => start <= height)
   const isInPage = hole !== undefined && blocks.some(({ height }) => pageOf(height) === pageOf(hole))
   if (problem !== undefined && !isInPage && !(testnet.prunes && newest === top && !missing)) {
     const text = `${node} did not serve its old blocks ${moment(history, at)}: ${problem}`
+    // Repeated refusals fail the run only if such a reading can work: it did before the faults, or, if none was made
+    // then, it does at another node.
     const isLasting = refusals >= REPEATS && (historyBefore ? [historyBefore] : all).some(it => !it.problem)
     if (isLasting) return [fails('promise', text, history.lastRoundAt < history.deadline)]
     return [{ ...doubts('missing-data', text, true), delaysStage: refusals > 0 && !historyBefore?.problem }]
@@ -163,7 +170,8 @@ function wasSettled(history: RunHistory, { node, at, blocks }: Reading): boolean
   const before = rounds.findLastIndex(round => round.at <= at && round.digests.has(node))
   const chains = rounds.slice(Math.max(0, before)).flatMap(({ views }) => views.filter(({ name }) => name === node))
   const isRecorded = recordedHeights(finalChain)
-  // The sample of a node can be older than the blocks that it serves.
+  // Each sample of the node since then must be on the final chain at the height `top`. A sample may be older than the
+  // blocks that were served, and so end below `top`. It is then compared at its own head.
   return chains.every(view => {
     const reached = Math.min(view.height, top)
     if (!isRecorded(reached)) return true

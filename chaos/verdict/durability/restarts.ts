@@ -62,7 +62,8 @@ export function findRestarts(history: RunHistory): RestartOnData[] {
       const first = required(answers[0], 'the first answer of a process of', node)
       const last = required(processes[before]?.answers.at(-1), 'the last answer of a process of', node)
       if (mayHaveLostData || first.at > damagedAt) return []
-      // The stop that came before a short-lived process is not the one that ended it.
+      // A stop can have ended the previous process only if it came after that process had started. If the process lived
+      // only for a moment, the stop before it would otherwise match too.
       const canEndIt = ({ how, from }: ProcessStop): boolean =>
         how !== 'pause' && from >= last.status.startedAt - 2 * CLOCK_MS
       const stops = all.filter(stop => canEndIt(stop) && stop.from <= first.at && stop.to >= last.at - POLL_MS)
@@ -103,6 +104,7 @@ function findStake(history: RunHistory, { chain, status }: NodeAnswer, mayLack: 
   const final = Math.min(finalized.height, chain.height)
   if (final === 0 && history.record.testnet.survivesCrash !== 'blocks') return undefined
   if (final > 0 && final === finalized.height && mayLack === 0) return finalized
+  // The stake moves down by the `mayLack` blocks that a fault allows the node to lose.
   const height = heightBelow(chain, final || Math.max(1, heightBelow(chain, chain.height, DEEP_BLOCKS)), mayLack)
   const hash = height > 0 && height <= chain.height ? ancestorAt(history, headOfChain(chain), height) : undefined
   return hash === undefined ? undefined : { hash, height }
@@ -119,12 +121,16 @@ export function judgeRestart(
   const isStored = isInStoredData(history, restart)
   const isBack = startsWith(history, restart, stake)
   const isLost = isStored === false || isBack === false
+  // An isolated node cannot have got the block from anybody else before its first answer. So that answer shows what it
+  // had on its disk, as does `exec.stored`.
   const isIsolated =
     wasHeld(history, restart) &&
     servicesNeededBy(history, restart.node).every(service => sendsNoBlocks(history, service, all))
   if (!isLost && (isStored || isIsolated)) return isStored || isBack ? 'kept' : 'unlinked'
-  // All nodes count as down only if no peer came through that time with its memory or, after a power loss, with its
-  // unsynced writes.
+  // The node has lost the block, or may have got it from a peer. The restart can still show that the chain as a whole
+  // keeps its blocks, if all nodes were down together. A stop is *shared* if it overlaps with the time from this node's
+  // stop until its traffic was let through (`openedAt`), and if it is as severe. A peer that was shut down cleanly does
+  // not share a kill, and one that was only killed does not share a power loss, unless it stays down.
   const openedAt = firstAnswerAfter(restart).status.startedAt + (start?.heldMs ?? 0)
   const isShared = ({ how, from, to, data }: ProcessStop): boolean =>
     how !== 'pause' &&
@@ -134,6 +140,7 @@ export function judgeRestart(
   const wereAllDown = history.full.every(node => timelineOf(history, node).stops.some(isShared))
   if (wereAllDown && !isLost && hasLostMoreFiles(history, restart)) return 'uneven'
   const { lostBlocks } = history.record.experiment.heal
+  // `heal.lostBlocks` allows the chain to come back that many blocks below the stake.
   const leastHeight = isLost && lostBlocks > 0 ? heightBelow(restart.last.chain, stake.height, lostBlocks) : Infinity
   const hasEnough = (other: RestartOnData): boolean =>
     startsWith(history, other, stake) || firstAnswerAfter(other).chain.height >= leastHeight
@@ -146,7 +153,10 @@ export function judgeRestart(
 const firstAnswerAfter = ({ node, answers }: RestartOnData): NodeAnswer =>
   required(answers[0], 'the first answer after a restart of', node)
 
-/** Returns whether a power loss took a file from a node with final blocks, but spared that file on one of its peers. */
+/**
+ * Returns whether a power loss took a file from a node with final blocks, but spared that file on one of its peers.
+ * That peer may then have had the block, and sent it to the node before its first answer.
+ */
 function hasLostMoreFiles({ record }: RunHistory, { node, stops, last }: RestartOnData): boolean {
   const hits = record.windows.flatMap(({ fault, hits = [] }) => (stops.some(stop => stop.fault === fault) ? hits : []))
   const lostData = hits.find(hit => hit.node === node)?.lost
@@ -190,9 +200,10 @@ export const servicesNeededBy = (history: RunHistory, node: string): string[] =>
   composeServices(history).flatMap(({ name, neededBy }) => (neededBy?.includes(node) ? name : []))
 
 /**
- * Returns whether the restarts of the nodes that need a service show that it sends no blocks to a starting node. One of
- * them must have come back no higher than it was, although its peers were ahead, and none with a block that was made
- * while it was down.
+ * Returns whether the record shows that a service sends no blocks to a starting node. Trellis cannot hold back the
+ * service's traffic, and it might be a database, but also a proxy to the peers. Of the restarted nodes that need it,
+ * one must have come back no higher than it was, although its peers were ahead. And none may have come back with a
+ * block that was made while it was down.
  */
 function sendsNoBlocks(history: RunHistory, service: string, all: readonly RestartOnData[]): boolean {
   const held = all.filter(each => wasHeld(history, each) && servicesNeededBy(history, each.node).includes(service))

@@ -21,15 +21,15 @@ import { groupOfKind, type TimelineData, type TimelineRow } from './rows.ts'
 const MAX_CHARS = 64_000_000
 const ROW_CHARS = 60
 /**
- * The file has this many rows on each side of the opening first, so that the timeline opens before the browser has
- * read all.
+ * The HTML file first has a short copy of the timeline, with this many rows on each side of the opening. The script can
+ * show that copy while the browser still reads the full list.
  */
 const NEAR_ROWS = 1_000
 /** The report shows the first `shown` new kinds of log lines. The reader can unfold up to `listed`. */
 export const NEW_KINDS = { shown: 4, listed: 200 }
 /**
- * The excerpt has this many landmarks. Most of its other rows lie before the opening, because a cause comes before
- * its effect.
+ * The excerpt has the `landmarks` that are nearest to the opening, and `before` and `after` other rows around it. More
+ * of those lie before the opening, because a cause comes before its effect.
  */
 const EXCERPT = { landmarks: 40, before: 20, after: 10 }
 /** The texts of the excerpt and of the new kinds are cut to this length. */
@@ -120,8 +120,8 @@ function indexAt(entries: readonly RunEntry[], at: number): number {
 }
 
 /**
- * Returns the index of the first matching entry at exactly this time. Without one, it returns the index of the
- * nearest entry.
+ * Returns the index of the first matching entry at exactly this time. Without one, it returns the index of the first
+ * entry that is not before the time, or else that of the last entry.
  */
 function findRow(entries: readonly RunEntry[], at: number, matches: (entry: RunEntry) => boolean): number {
   const first = indexAt(entries, at)
@@ -132,7 +132,10 @@ function findRow(entries: readonly RunEntry[], at: number, matches: (entry: RunE
   }
 }
 
-/** The text of a kind begins with the first line of its entry. */
+/**
+ * Returns the index of the log entry that a new kind quotes as its example. An entry may have several lines, such as a
+ * stack trace, so only its first line is compared with the quote.
+ */
 const rowOfKind = (entries: readonly RunEntry[], { at, node, text }: NewKind): number =>
   findRow(entries, at, entry => entry.node === node && text.startsWith(entry.text.replace(/\n.*/s, '')))
 
@@ -147,6 +150,7 @@ function entriesAround(
 ): RunEntry[] {
   let from = indexAt(entries, at)
   let to = from
+  // The range grows by one entry at a time, on the side whose next entry is nearer to the time.
   for (;;) {
     const before = entries[from - 1]
     const after = entries[to]

@@ -11,7 +11,7 @@ export type TimelineRow = readonly [at: number, node: string, kind: string, leve
 
 /** What the report gives its script, as JSON in gzip and base64. */
 export interface TimelineData {
-  /** The chart of heads reaches from `from` to `to`, and its labels count from `zero`. */
+  /** The report's chart of block heights spans the times `from` to `to`. Its labels count the seconds since `zero`. */
   readonly from: number
   readonly to: number
   readonly zero: number
