@@ -6,8 +6,8 @@ import { type RunningTestnet, type RunVerdict, type StartOptions, start, type Te
 const STOP_WITHIN_MS = 180_000
 
 declare module 'vitest' {
-  // biome-ignore lint/suspicious/noExplicitAny: a merged interface must repeat the parameters of Vitest's
-  interface Matchers<T = any> {
+  // A merged interface must repeat the parameters of Vitest's.
+  interface Matchers<R extends void | Promise<void> = void | Promise<void>, T = unknown> {
     /**
      * Expects the verdict `passed`, and otherwise prints what happened. `not.toPass()` expects `failed`: an
      * inconclusive run proves nothing, so it satisfies neither.
@@ -15,7 +15,7 @@ declare module 'vitest' {
      * @example
      * expect(await run('experiment.yaml', { on: 'testnet.yaml', simulated: true })).toPass()
      */
-    toPass(): T
+    toPass(): R
   }
 }
 

@@ -1,5 +1,6 @@
 // Runs the tests of the tracer inside the virtual machine, with Vitest's runner alone: Vite would need minutes there.
-import { startTests, type Task, type VitestRunnerConfig } from '@vitest/runner'
+import type { RunnerTask, SerializedConfig } from 'vitest'
+import { startTests } from 'vitest/internal/browser'
 
 const files: Readonly<Record<string, () => Promise<unknown>>> = {
   clock: () => import('../process/native-clock.test.ts'),
@@ -18,15 +19,15 @@ const config = {
   tags: [{ name: 'full' }],
   tagsFilter: ['!full'],
 }
-// `expect.poll` reads its settings and the running test there.
-const worker = { config, current: undefined as unknown }
+// The runner and `expect.poll` read the settings and the running test there.
+const worker = { config, ctx: {}, current: undefined as unknown }
 Object.assign(globalThis, { __vitest_worker__: worker })
 
-const report = ({ name, result }: Task): void =>
+const report = ({ name, result }: RunnerTask): void =>
   console.log(`${result?.state}: ${name}`, ...(result?.errors ?? []).map(error => `\n${error.message}\n${error.diff}`))
 
 const results = await startTests(process.argv.slice(2), {
-  config: config as unknown as VitestRunnerConfig,
+  config: config as unknown as SerializedConfig,
   importFile: name => files[name]!(),
   onBeforeRunTask: task => (worker.current = task),
   onAfterRunTask: report,

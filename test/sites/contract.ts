@@ -59,11 +59,13 @@ export function siteContract(name: Site, open: (cleanUp: AsyncDisposableStack) =
   })
   afterAll(() => cleanUp.disposeAsync())
 
-  test.sequential.each(abilities.filter(ability => probes[ability].alone))(`${name}: %s`, async ability => {
+  // Two sites may be tested side by side, but the tests of one site take turns.
+  const inTurn = { concurrent: false }
+  test.each(abilities.filter(ability => probes[ability].alone))(`${name}: %s`, inTurn, async ability => {
     await probes[ability].alone?.(site)
   })
 
-  describe.sequential('on one testnet', () => {
+  describe('on one testnet', inTurn, () => {
     let record: RunRecord
     beforeAll(async () => {
       // A simulation lasts only as long as its run.
@@ -72,7 +74,7 @@ export function siteContract(name: Site, open: (cleanUp: AsyncDisposableStack) =
       record = await recordOf(site, { faults: faultsOf(abilities, site) }, '--on', isSimulated ? TESTNET_FILE : 'net')
     }, RUN_WITHIN_MS)
 
-    test.sequential.each(abilities.filter(ability => probes[ability].check))(`${name}: %s`, async ability => {
+    test.each(abilities.filter(ability => probes[ability].check))(`${name}: %s`, inTurn, async ability => {
       const fault = ability.toLowerCase()
       const window = record.windows.find(each => each.fault === fault)
       if (probes[ability].fault) expect(window?.failures, window ? fault : judge(record).reason).toEqual([])
