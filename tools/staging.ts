@@ -1,7 +1,7 @@
 // Collects files of the checkout in a folder and packs them. The same files give the same bytes.
 import { chmodSync, cpSync, globSync, readdirSync, statSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
-import { create } from 'tar'
+import { createSync } from 'tar'
 import { unlinkOmittedFiles } from './lint/markdown-links.ts'
 
 const root = join(import.meta.dirname, '..')
@@ -24,5 +24,5 @@ export function packFolder(folder: string, file: string, level = 6): void {
     .map(entry => relative(folder, join(entry.parentPath, entry.name)))
     .sort()
   for (const path of paths.map(name => join(folder, name))) chmodSync(path, statSync(path).mode & 0o100 ? 0o755 : 0o644)
-  create({ cwd: folder, file, sync: true, gzip: { level }, portable: true, strict: true, mtime: new Date(0) }, paths)
+  createSync({ cwd: folder, file, gzip: { level }, portable: true, strict: true, mtime: new Date(0) }, paths)
 }

@@ -2,7 +2,7 @@
 // @module-tag full
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { create, extract } from 'tar'
+import { createSync, extractSync } from 'tar'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import type { NodeStatus, PeerStatus } from '../../api/observing/observation.ts'
 import { attach, type RunningTestnet, start } from '../../sdk/library/index.ts'
@@ -60,9 +60,9 @@ describe('a saved testnet of CometBFT', { skip: !(await hasClient('cometbft')) }
   function repacked(file: string, change: (text: string) => string): string {
     const cwd = at('unpacked')
     mkdirSync(cwd, { recursive: true })
-    extract({ file: at('net.tgz'), cwd, sync: true })
+    extractSync({ file: at('net.tgz'), cwd })
     writeFileSync(join(cwd, file), change(readFileSync(join(cwd, file), 'utf8')))
-    create({ file: at('changed.tgz'), cwd, sync: true, gzip: true }, ['manifest.json', 'nodes'])
+    createSync({ file: at('changed.tgz'), cwd, gzip: true }, ['manifest.json', 'nodes'])
     return 'changed.tgz'
   }
   const withBytes = (change: (bytes: Buffer) => Uint8Array) => cli.file('bad.tgz', change(readFileSync(at('net.tgz'))))

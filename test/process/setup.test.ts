@@ -6,7 +6,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { create } from 'tar'
+import { createSync } from 'tar'
 import { expect, test } from 'vitest'
 import { $ } from 'zx'
 
@@ -30,7 +30,7 @@ function pack(folder: string, name: string): Buffer {
   mkdirSync(join(cwd, 'package/bin'), { recursive: true })
   writeFileSync(join(cwd, 'package/package.json'), JSON.stringify({ name, version }))
   writeFileSync(join(cwd, 'package/bin/node'), `#!/bin/sh\necho ${name}\n`)
-  create({ cwd, file, gzip: true, sync: true }, ['package'])
+  createSync({ cwd, file, gzip: true }, ['package'])
   return readFileSync(file)
 }
 

@@ -3,7 +3,7 @@
 import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { extract } from 'tar'
+import { extractSync } from 'tar'
 import { parseDocument } from 'yaml'
 import { imageValueKeys } from '../../sdk/install/helm.ts'
 import { platformArchive, platforms } from '../platform-package.ts'
@@ -54,7 +54,7 @@ function setFields(file: string, fields: Readonly<Record<string, unknown>>): voi
 
 function repack(archive: string, edit: (files: string) => void): void {
   using files = mkdtempDisposableSync(join(tmpdir(), 'trellis-release-'))
-  extract({ file: archive, cwd: files.path, sync: true, strict: true })
+  extractSync({ file: archive, cwd: files.path, strict: true })
   edit(files.path)
   packFolder(files.path, archive)
 }
