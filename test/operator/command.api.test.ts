@@ -39,8 +39,8 @@ beforeAll(async () => {
   closers.push(() => cluster.down())
   const { writer, tier: server } = cluster
   namespace = await cluster.namespace()
-  const Namespace = (name: string) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } })
-  await writer.create(resources.namespaces, Namespace(SYSTEM), never)
+  const namespaceObject = (name: string) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } })
+  await writer.create(resources.namespaces, namespaceObject(SYSTEM), never)
   const config = testConfig(SYSTEM, { namespaces: [] })
   operator = await startTestOperator(server.kubeconfigOf('admin'), config)
   closers.push(() => operator.stop())
