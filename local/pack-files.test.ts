@@ -1,8 +1,7 @@
 import { linkSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { pipeline } from 'node:stream/promises'
-import { Parser } from 'tar'
+import { entries } from 'tar'
 import { expect, onTestFinished, test } from 'vitest'
 import { packFiles } from './pack-files.ts'
 
@@ -11,13 +10,10 @@ test('packs every name of a file with hard links as a whole file', async () => {
   onTestFinished(() => rmSync(cwd, { recursive: true }))
   writeFileSync(join(cwd, 'a'), 'text')
   linkSync(join(cwd, 'a'), join(cwd, 'b'))
-  const sizes: number[] = []
-  const parser = new Parser({
-    onReadEntry(entry) {
-      if (entry.type === 'File') sizes.push(entry.size)
-      entry.resume()
-    },
-  })
-  await pipeline(packFiles(['.'], { cwd }), parser)
-  expect(sizes).toEqual([4, 4])
+  const packed = await Array.fromAsync(entries(packFiles(['.'], { cwd })))
+  expect(packed.filter(({ type }) => type === 'File').map(({ size }) => size)).toEqual([4, 4])
+})
+
+test('fails if a file is missing', async () => {
+  await expect(packFiles(['missing'], { cwd: import.meta.dirname }).toArray()).rejects.toMatchObject({ code: 'ENOENT' })
 })

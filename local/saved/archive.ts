@@ -7,8 +7,9 @@ import { createReadStream, createWriteStream } from 'node:fs'
 import { readdir, writeFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { pipeline } from 'node:stream/promises'
-import { constants, createGunzip, createGzip } from 'node:zlib'
-import { Parser, type ReadEntry, Unpack } from 'tar'
+import { constants, createGzip } from 'node:zlib'
+import { entries } from 'tar'
+import { extractGzip } from '../../foundation/extract-gzip.ts'
 import { required } from '../../foundation/required.ts'
 import { fromSystemError, LocalError } from '../errors.ts'
 import { packFiles } from '../pack-files.ts'
@@ -25,8 +26,8 @@ export const stagedData = (staging: string, node: string, other?: string): strin
 
 /** Returns the size of the files in a folder, and a SHA-256 hash of their names and contents. */
 export async function measureFolder(folder: string): Promise<{ bytes: number; checksum: string }> {
-  const entries = await readdir(folder, { recursive: true, withFileTypes: true })
-  const files = entries.flatMap(entry => (entry.isFile() ? relative(folder, join(entry.parentPath, entry.name)) : []))
+  const found = await readdir(folder, { recursive: true, withFileTypes: true })
+  const files = found.flatMap(entry => (entry.isFile() ? relative(folder, join(entry.parentPath, entry.name)) : []))
   const hash = createHash('sha256')
   let bytes = 0
   for (const file of files.sort()) {
@@ -52,15 +53,8 @@ export async function packArchive(staging: string, { path, manifest }: SavedFile
 
 /** Reads only the manifest. @throws LocalError when the file is missing or is no saved testnet */
 export async function openSaved(path: string): Promise<SavedFile> {
-  const { promise, resolve, reject } = Promise.withResolvers<Buffer>()
-  const read = new AbortController()
-  const parser = new Parser({ strict: true }).once('entry', (entry: ReadEntry) => {
-    if (entry.path === MANIFEST && entry.size <= MAX_MANIFEST_BYTES) resolve(entry.concat())
-    else reject(new Error(`it does not begin with ${MANIFEST}`))
-  })
   try {
-    const ended = feed(path, parser, read.signal).then(() => Promise.reject(new Error('it is empty')))
-    const parsed = manifestSchema.safeParse(JSON.parse(String(await Promise.race([promise, ended]))))
+    const parsed = manifestSchema.safeParse(JSON.parse(await readManifestText(path)))
     if (!parsed.success)
       throw new Error(
         `${MANIFEST} has an invalid \`${required(parsed.error.issues[0], 'the first issue').path.join('.')}\``,
@@ -68,9 +62,15 @@ export async function openSaved(path: string): Promise<SavedFile> {
     return { path, manifest: parsed.data }
   } catch (error) {
     throw unreadable(path, error)
-  } finally {
-    read.abort()
   }
+}
+
+async function readManifestText(path: string): Promise<string> {
+  for await (const entry of entries(createReadStream(path), { strict: true })) {
+    if (entry.path === MANIFEST && entry.size <= MAX_MANIFEST_BYTES) return await entry.text()
+    throw new Error(`it does not begin with ${MANIFEST}`)
+  }
+  throw new Error('it is empty')
 }
 
 /** Unpacks into an empty folder, and checks the data of each node. @throws LocalError when the file is damaged */
@@ -79,19 +79,14 @@ export async function unpackArchive({ path, manifest, other }: SavedFile, stagin
     entries: MAX_ENTRIES,
     bytes: manifest.nodes.reduce((sum, { bytes }) => sum + bytes, MAX_MANIFEST_BYTES),
   }
-  const unpack = new Unpack({
-    cwd: staging,
-    strict: true,
-    preserveOwner: false,
-    // If the filter leaves out a file of a node, the checksum below fails.
-    filter: (name, entry) => {
-      if (name.startsWith('others/') ? name.split('/')[1] !== other : other) return false
-      left.bytes -= entry.size
-      return --left.entries >= 0 && left.bytes >= 0 && ['File', 'Directory'].includes((entry as ReadEntry).type)
-    },
-  })
+  // If the filter leaves out a file of a node, the checksum below fails.
+  const filter = (name: string, { size }: { size: number }): boolean => {
+    if (name.startsWith('others/') ? name.split('/')[1] !== other : other) return false
+    left.bytes -= size
+    return --left.entries >= 0 && left.bytes >= 0
+  }
   try {
-    await feed(path, unpack)
+    await extractGzip(createReadStream(path), { cwd: staging, filter })
     for (const { name, checksum } of manifest.nodes) {
       const found = await measureFolder(stagedData(staging, name, other)).catch(() => undefined)
       if (found?.checksum !== checksum) throw new Error(`the data of ${name} do not match their checksum`)
@@ -101,12 +96,6 @@ export async function unpackArchive({ path, manifest, other }: SavedFile, stagin
     throw ofMachine instanceof LocalError ? ofMachine : unreadable(path, error)
   }
 }
-
-/** Streams the decompressed file into the tar parser. */
-const feed = (path: string, parser: Parser, signal?: AbortSignal): Promise<void> =>
-  pipeline(createReadStream(path), createGunzip(), parser as unknown as NodeJS.WritableStream, {
-    ...(signal && { signal }),
-  })
 
 function unreadable(path: string, error: unknown): LocalError {
   const { code, message } = error as NodeJS.ErrnoException

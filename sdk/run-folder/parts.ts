@@ -1,49 +1,74 @@
 // Packs and unpacks the parts of a run's folder for the store of results. A part is one file or subfolder, as an
 // archive.
-import { mkdirSync, readdirSync, rmSync } from 'node:fs'
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  openSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
-import { create, extract, type ReadEntry } from 'tar'
+import { gzipSync } from 'node:zlib'
+import { createSync } from 'tar'
+import { extractGzip } from '../../foundation/extract-gzip.ts'
 import { RESULT_PART } from '../../operator/results/protocol.ts'
 
 /** This is the size of the largest journal. */
 const MAX_UNPACKED_BYTES = 2 * 1024 ** 3
 const MAX_UNPACKED_FILES = 10_000
+/** This limit leaves each file room for its headers, a long path and padding. */
+const MAX_TAR_BYTES = MAX_UNPACKED_BYTES + MAX_UNPACKED_FILES * 8 * 1024
 
 /** Returns the names of the parts of a folder. Hidden files belong to no part. */
 export const listParts = (folder: string): string[] => readdirSync(folder).filter(name => RESULT_PART.test(name))
 
 /** Writes the archive of a part. It is synchronous, so that this process cannot change the folder meanwhile. */
 export function packPart(folder: string, part: string, file: string): void {
-  create({ cwd: folder, file, gzip: true, portable: true, sync: true }, [part])
+  const chunks = createSync(
+    {
+      cwd: folder,
+      portable: true,
+      // The library only warns of a missing file. The option `strict` would also refuse special files, such as sockets.
+      onwarn(code, message, data) {
+        if (code === 'TAR_ENTRY_ERROR') throw data instanceof Error ? data : new Error(`${data.path}: ${message}`)
+      },
+    },
+    [part],
+  )
+  const descriptor = openSync(file, 'w')
+  try {
+    // The option `gzip` would keep the whole part in memory. A gzip file may be a series of members (RFC 1952, 2.2).
+    for (const chunk of chunks) writeFileSync(descriptor, gzipSync(chunk))
+  } finally {
+    closeSync(descriptor)
+  }
 }
 
 /**
- * Replaces the part in the folder. It accepts only files and folders below the part's name.
+ * Replaces the part in the folder, but only after it has unpacked and checked the whole archive. It accepts only files
+ * and folders below the part's name. If the archive has none, the folder stays as it is.
  * @throws Error if the archive is damaged or too large
  */
 export async function unpackPart(folder: string, part: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
-  rmSync(join(folder, part), { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
+  // The staging folder is hidden, so it is no part, and it is on the same file system, so the part can be renamed.
+  using staging = mkdtempDisposableSync(join(folder, '.unpacking-'))
   let bytes = 0
   let files = 0
-  const fits = (): boolean => bytes <= MAX_UNPACKED_BYTES && files <= MAX_UNPACKED_FILES
-  const filter = (path: string, entry: unknown): boolean => {
-    const { type, size } = entry as ReadEntry
+  const filter = (path: string, { size }: { size: number }): boolean => {
     bytes += size
     files++
-    return fits() && (type === 'File' || type === 'Directory') && path.split('/')[0] === part
+    if (bytes > MAX_UNPACKED_BYTES || files > MAX_UNPACKED_FILES)
+      throw new Error(`${part} has more than ${MAX_UNPACKED_FILES} files or ${MAX_UNPACKED_BYTES} bytes`)
+    return path.split('/')[0] === part
   }
-  // Extraction is synchronous, because the asynchronous form reports its end before the files are written.
-  const unpack = extract({ cwd: folder, sync: true, strict: true, preserveOwner: false, filter })
-  let failure: unknown
-  unpack.on('error', error => {
-    failure ??= error
-  })
-  for await (const chunk of archive) {
-    unpack.write(Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength))
-    if (failure || !fits()) break
-  }
-  unpack.end()
-  if (!fits()) throw new Error(`${part} has more than ${MAX_UNPACKED_FILES} files or ${MAX_UNPACKED_BYTES} bytes`)
-  if (failure) throw failure
+  await extractGzip(archive, { cwd: staging.path, filter, maxBytes: MAX_TAR_BYTES })
+  const unpacked = join(staging.path, part)
+  if (!existsSync(unpacked)) return
+  rmSync(join(folder, part), { recursive: true, force: true })
+  renameSync(unpacked, join(folder, part))
 }

@@ -64,7 +64,7 @@ export async function createData(
       // This call throws if the volume is missing. Mounting it would silently create it.
       if (kind === 'volume') await engine.docker.getVolume(path).inspect()
       else if (!engine.isRootless)
-        return await fillVolume(writer, packFiles([`./${entry}`], { cwd, prefix: key }) as never, signal)
+        return await fillVolume(writer, packFiles([`./${entry}`], { cwd, prefix: key }), signal)
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EACCES') throw error
     }
