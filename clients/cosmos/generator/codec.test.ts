@@ -18,6 +18,7 @@ const fieldsByType: Record<string, readonly Omit<ProtoField, 'number'>[]> = {
   [DURATION]: seconds,
   Grant: [message('authorization', ANY), message('expiration', TIMESTAMP)],
   Generic: [{ name: 'msg', kind: 'string' }],
+  Outer: [message('inner', 'Generic')],
   Rates: [{ name: 'rate', kind: 'string', goType: 'cosmossdk.io/math.LegacyDec' }],
   Other: [
     { name: 'id', kind: 'uint64' },
@@ -48,6 +49,20 @@ test('writes what the generated code of the SDK reads', () => {
   expect(CommissionRates.decode(codec.encode('Rates', { rate: 0.25 })).rate).toBe('250000000000000000')
 })
 
+test('keeps a nested message that is empty', () => {
+  const bytes = codec.encode('Outer', { inner: {} })
+  expect(bytes.toHex()).toBe('0a00')
+  expect(codec.decode('Outer', bytes)).toEqual({ inner: {} })
+})
+
+test('packs repeated numbers', () => {
+  expect(codec.encode('Other', { sides: ['BUY', 7] }).toHex()).toBe('12020107')
+})
+
+test('reads a text that is not valid UTF-8', () => {
+  expect(codec.decode('Generic', Uint8Array.fromHex('0a01ff'))).toEqual({ msg: '\ufffd' })
+})
+
 test.each([
   [{}, { id: '0' }],
   [{ id: '18446744073709551615' }, { id: '18446744073709551615' }],
@@ -56,6 +71,7 @@ test.each([
   [{ old_rate: '-0.5' }, { old_rate: '-0.5' }],
   [{ data: 'ab' }, { data: '0x6162' }],
   [{ period: '1.5s' }, { period: '1.5s' }],
+  [{ data: '' }, { data: '0x' }],
 ])('reads %j back as %j', (written, read) => {
   expect(codec.decode('Other', codec.encode('Other', written))).toMatchObject(read)
 })

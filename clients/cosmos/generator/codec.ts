@@ -159,9 +159,14 @@ export class ProtoCodec {
       const fields = shape.fields.map(field => {
         const { number, kind, isRepeated } = field
         const type = WIRE_TYPES[kind] ?? kind
-        return [wireName(field), { id: number, type, ...(isRepeated && { rule: 'repeated' }) }]
+        return [
+          wireName(field),
+          { id: number, type, ...(isRepeated && { rule: 'repeated', options: { packed: true } }) },
+        ]
       })
-      return protobuf.Root.fromJSON({ nested: { Wire: { fields: Object.fromEntries(fields) } } }).lookupType('Wire')
+      // With proto3, protobufjs would drop an empty nested message and a zero in a oneof, and refuse invalid UTF-8.
+      const Wire = { edition: 'proto2', fields: Object.fromEntries(fields) }
+      return protobuf.Root.fromJSON({ nested: { Wire } }).lookupType('Wire')
     })
   }
 
