@@ -17,9 +17,18 @@ test.each([
 
 test.each([
   ['30 2 * * *', 'UTC', '2026-03-29T02:30:00Z'],
-  // There is no half past two in the night of the change: an hour later.
-  ['30 2 * * *', 'Europe/Berlin', '2026-03-29T01:30:00Z'],
+  // There is no half past two in the night of the change, so the schedule is due when the gap ends.
+  ['30 2 * * *', 'Europe/Berlin', '2026-03-29T01:00:00Z'],
+  ['30 2,3 * * *', 'Europe/Berlin', '2026-03-29T01:00:00Z'],
 ])('%s in %s comes next at %s', (cron, zone, next) => expect(nextTime(cron, zone, noon)).toBe(at(next)))
+
+test.each([
+  ['30 2 * * *', '2026-10-26T01:30:00Z'],
+  ['30 2,14 * * *', '2026-10-25T13:30:00Z'],
+  ['30 * * * *', '2026-10-25T01:30:00Z'],
+])('after the first of two half past twos in a night, %s comes next at %s', (cron, next) =>
+  expect(nextTime(cron, 'Europe/Berlin', at('2026-10-25T00:30:00Z'))).toBe(at(next)),
+)
 
 test.each([
   ['the newest of many', noon - 3_600_000, noon, noon],

@@ -49,7 +49,7 @@ export function lastTime(cron: string, timeZone: string, after: number, until: n
   if (last === undefined || last > until) return undefined
   // The loop bisects, because very many scheduled times may have passed in a long outage. No scheduled time lies
   // between `end` and `until`.
-  for (let end = until; end - last >= MINUTE_MS; ) {
+  for (let end = until; end - last >= MINUTE_MS;) {
     const middle: number = Math.floor((last + end) / 2)
     const next = nextTime(cron, timeZone, middle)
     if (next !== undefined && next > middle && next <= until) last = next
@@ -58,5 +58,9 @@ export function lastTime(cron: string, timeZone: string, after: number, until: n
   return last
 }
 
+/**
+ * With `no-wildcard`, a list of times such as `30 2,14 * * *` is neither skipped nor repeated when the clocks change,
+ * as in cron(8).
+ */
 const patternOf = (cron: string, timeZone: string): Cron =>
-  new Cron(cron, { timezone: timeZone, mode: '5-part', paused: true })
+  new Cron(cron, { timezone: timeZone, mode: '5-part', fixedTimeRule: 'no-wildcard', paused: true })
