@@ -1,12 +1,12 @@
 import { hkdfSync } from 'node:crypto'
 import { ed25519 } from '@noble/curves/ed25519.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { derive, type Purpose, peerIdOf } from './identity.ts'
 
-test('derives the same identities as other implementations of HKDF and ed25519', () => {
+test('derives the same identities as other implementations of HKDF and ed25519', async () => {
   const purposes: readonly Purpose[] = ['network/miner-0', 'validator/miner-0', 'load/load-0/31', 'canary/7']
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.string({ minLength: 1, maxLength: 128, unit: 'binary' }),
       fc.constantFrom(...purposes),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { checkReachable } from '../api/check/built-in/reachable.ts'
 import { testnetSchema } from '../api/testnet/testnet.ts'
@@ -11,9 +11,9 @@ const group = fc.record({
   joins: fc.constantFrom(undefined, undefined, { height: 5 }, { after: '9s' }),
 })
 
-test('a static topology is refused exactly when it has a peering in which neither node can dial the other', () => {
+test('a static topology is refused exactly when it has a peering in which neither node can dial the other', async () => {
   const others = fc.array(group, { minLength: 2, maxLength: 4 })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('full', 'ring', 'star'), others, fc.nat(4), (shape, drawn, at) => {
       const full: object[] = drawn.map((fields, index) => ({ name: `full${index}`, role: 'full', ...fields }))
       const groups = full.toSpliced(at, 0, { name: 'miner', role: 'miner' }, { name: 'light', role: 'light' })

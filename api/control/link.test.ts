@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   composeLinks,
@@ -31,8 +31,8 @@ function expectSame(a: Link, b: Link): void {
   for (const name of givenProperties(a)) expect(Number(a[name]), name).toBeCloseTo(Number(b[name]), 9)
 }
 
-test('composition is commutative and associative, and an open link changes nothing', () => {
-  fc.assert(
+test('composition is commutative and associative, and an open link changes nothing', async () => {
+  await fc.assert(
     fc.property(link, link, link, (a, b, c) => {
       expectSame(composeLinks(a, b), composeLinks(b, a))
       expectSame(composeLinks(composeLinks(a, b), c), composeLinks(a, composeLinks(b, c)))
@@ -41,8 +41,8 @@ test('composition is commutative and associative, and an open link changes nothi
   )
 })
 
-test.each(linkProperties)('the schema, keys and composition handle %s', name => {
-  fc.assert(
+test.each(linkProperties)('the schema, keys and composition handle %s', async name => {
+  await fc.assert(
     fc.property(values[name], link, (value, other) => {
       const alone = linkWith({ [name]: value })
       expect(alone[name]).toBe(value)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { aheadMsAt, mergeJumps, trueTimeOf } from './time-jumps.ts'
 
@@ -11,9 +11,9 @@ test('a jump that several nodes report counts once, and two jumps add up', () =>
   expect([999, 1_000, 9_000].map(at => aheadMsAt(jumps, at))).toEqual([0, 50_000, 50_200])
 })
 
-test('the time of the chain leads back to the true time', () => {
+test('the time of the chain leads back to the true time', async () => {
   const jump = fc.record({ at: fc.integer({ min: 1, max: 1_000 }), byMs: fc.integer({ min: 1, max: 100_000 }) })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(jump), fc.nat(2_000), (some, at) => {
       const jumps = mergeJumps(some)
       expect(trueTimeOf(jumps, at + aheadMsAt(jumps, at))).toBe(at)

@@ -1,9 +1,9 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { hasSignatureOf, unsignedField } from './signers.ts'
 
-test('says of each validator what the list of keys says', () => {
-  fc.assert(
+test('says of each validator what the list of keys says', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.boolean(), { minLength: 1, maxLength: 90, size: 'max' }), signed => {
       const positions = new Map(signed.map((_, at) => [`key${at}`, at]))
       const field = unsignedField(

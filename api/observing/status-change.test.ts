@@ -1,11 +1,11 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { applyStatusChange, type StreamedStatus, statusEncoder } from './status-change.ts'
 
 const block = fc.record({ hash: fc.constantFrom('a', 'b'), height: fc.nat(1) })
 const fields = { head: block, problem: fc.constantFrom('', 'x', undefined), recent: fc.array(block, { maxLength: 4 }) }
 
-test('the changes of a stream give back each of its statuses', () => {
+test('the changes of a stream give back each of its statuses', async () => {
   const property = fc.property(fc.array(fc.record(fields, { requiredKeys: ['recent'] })), statuses => {
     const encode = statusEncoder()
     let last: StreamedStatus = { recent: [] }
@@ -14,7 +14,7 @@ test('the changes of a stream give back each of its statuses', () => {
       expect(last).toEqual(status)
     }
   })
-  fc.assert(property, { numRuns: 300 })
+  await fc.assert(property, { numRuns: 300 })
 })
 
 test('a change lists only the new blocks, and a reader keeps no unknown field', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parseResources } from '../../chaos/experiment/resources.ts'
 import { formatProblem, InputError } from './errors.ts'
@@ -136,7 +136,7 @@ spec:
   expect(later && formatProblem(later)).toBe('demo.yaml:21:17: spec.faults[0].duration: m; n')
 })
 
-test('any text is a list of documents or an InputError whose places are in the text', () => {
+test('any text is a list of documents or an InputError whose places are in the text', async () => {
   const line = fc.constantFrom(
     'apiVersion: trellis.dev/v1alpha1',
     'kind: Testnet',
@@ -160,7 +160,7 @@ test('any text is a list of documents or an InputError whose places are in the t
     fc.string({ maxLength: 200 }),
     fc.array(line, { maxLength: 16 }).map(all => all.join('\n')),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(text, input => {
       try {
         parseResources(input, 'f')

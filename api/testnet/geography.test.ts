@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { published } from '../../test/fixtures/api/geography.ts'
 import { distanceKm, modelledLatencyMs } from './geography.ts'
@@ -26,12 +26,12 @@ test.each([
   expect(Math.abs(distanceKm(at(a), at(b)) - km) / km).toBeLessThan(0.01)
 })
 
-test('distance is symmetric, never negative and at most half the circumference', () => {
+test('distance is symmetric, never negative and at most half the circumference', async () => {
   const coordinates = fc.record({
     latitude: fc.double({ min: -90, max: 90, noNaN: true }),
     longitude: fc.double({ min: -180, max: 180, noNaN: true }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(coordinates, coordinates, (a, b) => {
       const km = distanceKm(a, b)
       expect(km).toBeGreaterThanOrEqual(0)

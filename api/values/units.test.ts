@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   byteCount,
@@ -72,7 +72,7 @@ describe('schemas', () => {
     for (const value of bad) expect(schema.safeParse(value).success, String(value)).toBe(false)
   })
 
-  test('a schema accepts exactly the text that its function can read', () => {
+  test('a schema accepts exactly the text that its function can read', async () => {
     const units: readonly (readonly [
       { safeParse(value: unknown): { success: boolean } },
       (text: string) => unknown,
@@ -84,7 +84,7 @@ describe('schemas', () => {
       [bytes(), byteCount],
     ]
     const text = fc.string({ unit: fc.constantFrom(...'0123456789.smhkMGKiBbt/%'), maxLength: 8 })
-    fc.assert(
+    await fc.assert(
       fc.property(text, candidate => {
         for (const [schema, parse] of units) {
           let readable = true

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { busyRun } from '../../test/fixtures/chaos/busy-run.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
@@ -46,7 +46,7 @@ test.each([
   expect(() => parseJournal(damaged.join(''))).toThrow(expected)
 })
 
-test('any lists of blocks come back as the nodes reported them', () => {
+test('any lists of blocks come back as the nodes reported them', async () => {
   const report = fc.tuple(fc.constantFrom('a', 'b'), fc.array(fc.constantFrom(...'wxyz'), { maxLength: 6 }))
   const property = fc.property(fc.array(report, { maxLength: 30 }), reports => {
     const fold = new RecordFold({ kind: 'run', record: { ...run, samples: [], events: [] } })
@@ -57,7 +57,7 @@ test('any lists of blocks come back as the nodes reported them', () => {
     fold.apply({ kind: 'round', round: 1, samples })
     expect(fold.record.samples.map(({ node, status }) => [node, status!.recent])).toEqual(reports)
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
 test('a record that is too long for one string is written as a journal', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { ProcessAct } from '../../api/control/node-action.ts'
 import { Processes } from './processes.ts'
@@ -29,7 +29,7 @@ class Model {
 test('with overlapping faults, a node is down during any kill and otherwise paused during any pause', async () => {
   const fault = fc.constantFrom('kill', 'pause')
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.record({ begin: fc.boolean(), fault, until: fc.nat(), pick: fc.nat(), restart: fc.boolean() }), {
         maxLength: 24,
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { coloured } from '../../foundation/text/theme.ts'
 import { cut, widthOf } from '../../foundation/text/width.ts'
@@ -17,8 +17,8 @@ test.each([
   expect(widthOf(text)).toBe(columns)
 })
 
-test('cut text fits its columns, and text that fits stays whole', () => {
-  fc.assert(
+test('cut text fits its columns, and text that fits stays whole', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme', maxLength: 30 }), fc.nat(20), (text, columns) => {
       const clean = text.replace(/\p{Cc}/gu, '')
       const short = cut(clean, columns)

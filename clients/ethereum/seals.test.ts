@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { RLP } from 'micro-eth-signer/core/rlp.js'
 import { describe, expect, test } from 'vitest'
 import { developerAccounts } from './preset/ethereum.ts'
@@ -31,10 +31,10 @@ describe.each([
     expect(isClique(genesis, first)).toBe(false)
   })
 
-  test('gives no other producer when its extra data are damaged', () => {
+  test('gives no other producer when its extra data are damaged', async () => {
     const extra = Uint8Array.fromHex(first.extraData!.slice(2))
     const damage = fc.record({ at: fc.nat(extra.length - 1), byte: fc.nat(255), cut: fc.nat(1) })
-    fc.assert(
+    await fc.assert(
       fc.property(damage, ({ at, byte, cut }) => {
         const extraData = `0x${(cut ? extra.subarray(0, at) : extra.with(at, byte)).toHex()}`
         expect([validator, undefined]).toContain(readBftSeal({ ...first, extraData })?.producer)

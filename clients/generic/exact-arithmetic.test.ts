@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { checkExpression } from '../../api/check/clients/client-api.ts'
 import { parseExactJson } from '../../foundation/json/exact-json.ts'
@@ -164,7 +164,7 @@ test.each<[string, string, (a: bigint, b: bigint) => bigint | boolean]>([
   ['$compare(a, b) < 0', 'a < b', (a, b) => a < b],
 ])('`%s` is exact, and `%s` is exact or refused', async (call, operator, compute) => {
   const integers = fc.oneof(...[30n, 54n, 256n].map(bits => fc.bigInt(-(2n ** bits), 2n ** bits)))
-  const property = fc.asyncProperty(integers, integers.filter(Boolean), async (a, b) => {
+  const property = fc.property(integers, integers.filter(Boolean), async (a, b) => {
     const json = `{"a": ${a}, "b": ${b}}`
     const expected = String(compute(a, b))
     expect(await outcomeOf(exactly(call, json))).toBe(expected)

@@ -1,5 +1,6 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { type Endless, endless } from '../../test/fixtures/endless.ts'
 import { hashNetwork, makeBlock, signTransaction, signVote } from '../../test/fixtures/node/chain.ts'
 import type { CheckedBlock } from './body.ts'
 import { Chain } from './chain.ts'
@@ -20,10 +21,10 @@ type Choice = typeof choice extends fc.Arbitrary<infer T> ? T : never
 const choices = fc.array(choice, { minLength: 1, maxLength: 30 })
 /** Bit i: validator i votes. A quorum half of the time. */
 const voters = fc.oneof(fc.constantFrom(15, 7, 11), fc.nat({ max: 15 }))
-const shuffles = fc.infiniteStream(fc.nat())
+const shuffles = endless(fc.nat())
 
-function shuffled<T>(list: readonly T[], order: fc.Stream<number>): T[] {
-  const keyed = list.map(item => ({ item, key: order.next().value ?? 0 }))
+function shuffled<T>(list: readonly T[], order: Endless<number>): T[] {
+  const keyed = list.map(item => ({ item, key: order.next().value }))
   return keyed.sort((a, b) => a.key - b.key).map(({ item }) => item)
 }
 
@@ -51,7 +52,7 @@ function grow(list: readonly Choice[]): { blocks: CheckedBlock[]; chain: Chain }
 
 /** Inserts in the given order, and retries orphans until all are in. */
 function insertAll(chain: Chain, blocks: readonly CheckedBlock[]): void {
-  for (let waiting = [...blocks]; waiting.length > 0; ) {
+  for (let waiting = [...blocks]; waiting.length > 0;) {
     const left = waiting.filter(block => {
       const result = chain.insert(block)
       if (result.kind === 'inserted' || result.kind === 'known') return false
@@ -70,8 +71,8 @@ const summary = (chain: Chain) => ({
   finalized: chain.finalized.hash,
 })
 
-test('any arrival order of the same blocks ends in the same head and state', () => {
-  fc.assert(
+test('any arrival order of the same blocks ends in the same head and state', async () => {
+  await fc.assert(
     fc.property(choices, shuffles, (list, order) => {
       const { blocks, chain } = grow(list)
       const other = new Chain(genesis)
@@ -82,8 +83,8 @@ test('any arrival order of the same blocks ends in the same head and state', () 
   )
 })
 
-test('any arrival order of the same blocks and votes ends in the same head, state and finality', () => {
-  fc.assert(
+test('any arrival order of the same blocks and votes ends in the same head, state and finality', async () => {
+  await fc.assert(
     fc.property(choices, fc.array(fc.tuple(fc.nat(), voters), { maxLength: 16 }), shuffles, (list, picks, order) => {
       // Votes are cast while the chain is built, so that sources are justified as in a real network.
       const { blocks, chain: all } = grow(list)
@@ -128,8 +129,8 @@ test('any arrival order of the same blocks and votes ends in the same head, stat
   )
 })
 
-test('a reorg and its reversal restore the head, the state and the transactions for the pool', () => {
-  fc.assert(
+test('a reorg and its reversal restore the head, the state and the transactions for the pool', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 6 }),
       fc.integer({ min: 1, max: 6 }),

@@ -1,6 +1,7 @@
 // @module-tag gate
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { type Endless, endless } from '../../test/fixtures/endless.ts'
 import { acts, byHash, dagNetwork, executedBy, growDag, outcome, takeAll } from '../../test/fixtures/node/dag.ts'
 import { Chain } from './chain.ts'
 
@@ -8,16 +9,16 @@ const { genesis } = dagNetwork
 const supply = genesis.accounts.reduce((sum, { balance }) => sum + balance, 0)
 
 /** A busy machine runs fewer cases, and does not shrink a failure for ever. */
-const limits = { numRuns: 100, interruptAfterTimeLimit: 25_000 }
-const orders = fc.infiniteStream(fc.nat())
-function shuffled<T>(list: readonly T[], order: fc.Stream<number>): T[] {
-  const keyed = list.map(item => ({ item, key: order.next().value ?? 0 }))
+const limits = { numRuns: 100, plugins: [fc.interruptAfterTimeLimit(25_000)] }
+const orders = endless(fc.nat())
+function shuffled<T>(list: readonly T[], order: Endless<number>): T[] {
+  const keyed = list.map(item => ({ item, key: order.next().value }))
   return keyed.sort((a, b) => a.key - b.key).map(({ item }) => item)
 }
 
-test('any arrival order of a DAG ends in the same head, the same execution and the same state', () => {
+test('any arrival order of a DAG ends in the same head, the same execution and the same state', async () => {
   let merged = 0
-  fc.assert(
+  await fc.assert(
     fc.property(acts, orders, (list, order) => {
       const { items } = growDag(list)
       const blocks = byHash(items)
@@ -38,9 +39,9 @@ test('any arrival order of a DAG ends in the same head, the same execution and t
   expect(merged).toBeGreaterThan(0)
 })
 
-test('no two nodes finalize conflicting blocks', () => {
+test('no two nodes finalize conflicting blocks', async () => {
   let deepest = 0
-  fc.assert(
+  await fc.assert(
     fc.property(acts, list => {
       const { members, items } = growDag(list)
       const all = new Chain(genesis)
@@ -55,9 +56,9 @@ test('no two nodes finalize conflicting blocks', () => {
   expect(deepest).toBeGreaterThan(0)
 })
 
-test('a snapshot of any node can be restored, regardless of what was merged below finality', () => {
+test('a snapshot of any node can be restored, regardless of what was merged below finality', async () => {
   let merged = 0
-  fc.assert(
+  await fc.assert(
     fc.property(acts, list => {
       for (const member of growDag(list).members) {
         const again = new Chain(genesis, {}, member.snapshot())

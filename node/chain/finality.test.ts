@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   castVotes,
@@ -217,7 +217,7 @@ class Net {
   }
   drain(): void {
     for (const [to, inbox] of this.inbox.entries()) {
-      for (let before = -1; inbox.length > 0 && inbox.length !== before; ) {
+      for (let before = -1; inbox.length > 0 && inbox.length !== before;) {
         before = inbox.length
         for (const item of inbox.splice(0)) if (!this.receive(to, item)) inbox.push(item)
       }
@@ -303,26 +303,25 @@ function play(faulty: readonly number[], seen: { conflicts: number; final: numbe
 
 test('with less than a third faulty two conflicting checkpoints are never both final in any partition', {
   tags: 'gate',
-}, () => {
+}, async () => {
   const seen = { conflicts: 0, final: 0, diverged: 0 }
-  const property = play([5], seen)
-  fc.assert(
-    property.afterEach(() => expect(seen.conflicts).toBe(0)),
-    { numRuns: 30 },
-  )
+  const noConflict = fc.afterEach(() => {
+    expect(seen.conflicts).toBe(0)
+  })
+  await fc.assert(play([5], seen), { numRuns: 30, plugins: [noConflict] })
   // A run that finalizes nothing or never disagrees shows nothing.
   expect(seen.final).toBeGreaterThan(5)
   expect(seen.diverged).toBeGreaterThan(5)
 })
 
-test('the same simulation with half of the weight faulty does find conflicts', { tags: 'gate' }, () => {
+test('the same simulation with half of the weight faulty does find conflicts', { tags: 'gate' }, async () => {
   const seen = { conflicts: 0, final: 0, diverged: 0 }
-  fc.assert(play([1, 4, 5], seen), { numRuns: 10, seed: 1 })
+  await fc.assert(play([1, 4, 5], seen), { numRuns: 10, seed: 1 })
   expect(seen.conflicts).toBeGreaterThan(0)
 })
 
-test('a side without quorum never finalizes, and voting resumes after the heal', { tags: 'gate' }, () => {
-  fc.assert(
+test('a side without quorum never finalizes, and voting resumes after the heal', { tags: 'gate' }, async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat({ max: 5 }), { minLength: 30, maxLength: 80 }), list => {
       const net = new Net([
         [0, 1, 2],

@@ -1,11 +1,11 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { drawOf, negativeLog, retarget, waitOf } from './lottery.ts'
 
 const TWO_64 = 2n ** 64n
 
-test('the fixed-point logarithm agrees with Math.log', () => {
-  fc.assert(
+test('the fixed-point logarithm agrees with Math.log', async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: 1n, max: TWO_64 }), draw => {
       const exact = -Math.log(Number(draw) / 2 ** 64)
       expect(Math.abs(Number(negativeLog(draw)) / 2 ** 32 - exact)).toBeLessThan(2 ** -30)
@@ -23,9 +23,9 @@ test.each([
   expect(Number(negativeLog(draw) - expected)).toBeGreaterThanOrEqual(-1)
 })
 
-test('a smaller draw never waits less', () => {
+test('a smaller draw never waits less', async () => {
   const draw = fc.bigInt({ min: 1n, max: TWO_64 })
-  fc.assert(
+  await fc.assert(
     fc.property(draw, draw, (a, b) => {
       const [low, high] = a < b ? [a, b] : [b, a]
       expect(negativeLog(low)).toBeGreaterThanOrEqual(negativeLog(high))
@@ -81,8 +81,8 @@ test.each([1, 2, 3])('the interval recovers when half of the weight leaves (seed
   expect(recovered).toBeLessThan(1_050)
 })
 
-test('retargeting stays within its integers', () => {
-  fc.assert(
+test('retargeting stays within its integers', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
       fc.maxSafeNat(),

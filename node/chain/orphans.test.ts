@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { hashNetwork, makeBlock } from '../../test/fixtures/node/chain.ts'
 import { Chain } from './chain.ts'
@@ -35,13 +35,13 @@ test('old orphans and those below finality expire', () => {
   expect([orphans.count, orphans.bytes]).toEqual([0, 0])
 })
 
-test('keeps its bounds on any input: count, bytes and the share of a peer', () => {
+test('keeps its bounds on any input: count, bytes and the share of a peer', async () => {
   const arrival = fc.record({
     hash: fc.nat({ max: 30 }).map(String),
     bytes: fc.nat({ max: 60 }),
     from: fc.constantFrom('a', 'b', 'c'),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(arrival, { maxLength: 80 }), list => {
       const orphans = new Orphans({ maxCount: 6, maxBytes: 100, maxPerPeer: 3 })
       const from = new Map<string, string>()

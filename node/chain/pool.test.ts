@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { hashKey, signTransaction } from '../../test/fixtures/node/chain.ts'
 import { transactionBytes } from './body.ts'
@@ -120,9 +120,9 @@ const transaction = fc
   .tuple(fc.nat({ max: 2 }), fc.nat({ max: 6 }), fc.nat({ max: 30 }), fc.nat({ max: 300 }))
   .map(([by, nonce, fee, size]) => pay(by, nonce, fee, { payload: new Uint8Array(size) }))
 
-test('keeps its bounds and counters on any input, and one transaction a sender and nonce', () => {
+test('keeps its bounds and counters on any input, and one transaction a sender and nonce', async () => {
   const bounds = { maxCount: 8, maxBytes: 2_000, maxPerSender: 5, maxNonceAhead: 5 }
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(transaction, { maxLength: 60 }), list => {
       const pool = new Pool(domain, bounds)
       const alive = new Map<Hash, SignedTransaction>()
@@ -145,8 +145,8 @@ test('keeps its bounds and counters on any input, and one transaction a sender a
   )
 })
 
-test('never evicts what it has accepted from a client, whatever others pay', () => {
-  fc.assert(
+test('never evicts what it has accepted from a client, whatever others pay', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(transaction, fc.boolean()), { minLength: 20, maxLength: 60 }), list => {
       const pool = new Pool(domain, { maxCount: 6, maxBytes: 1_500 })
       const kept = new Set<Hash>()
@@ -214,7 +214,7 @@ test("the gap that a reorg opens for a moment does not cost a client's transacti
 
 const start: State = keys.reduce((state, { publicKey }) => setAccount(state, publicKey, rich()), emptyState)
 
-test('reorgs lose no valid transaction, and every selection can be executed', () => {
+test('reorgs lose no valid transaction, and every selection can be executed', async () => {
   /** What happens: transactions come in, a block is made of some, or the last blocks are reverted for others. */
   const event = fc.oneof(
     fc.record({ kind: fc.constant('add' as const), signed: transaction }),
@@ -225,7 +225,7 @@ test('reorgs lose no valid transaction, and every selection can be executed', ()
       maxBytes: fc.nat({ max: 1_000 }),
     }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 60 }), events => {
       const pool = new Pool(domain)
       const states: State[] = [start]

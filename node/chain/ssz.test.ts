@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { MAX_BLOCK_BYTES, MAX_CERTIFICATE_BYTES, MAX_HEADER_BYTES, MAX_PARENTS, VOTE_BYTES } from './bounds.ts'
 import { toHex } from './hex.ts'
@@ -68,8 +68,8 @@ const codecs = [
 ]
 
 describe.each(codecs)('$name', ({ value, encode, decode }) => {
-  test('decode(encode(x)) = x', () => {
-    fc.assert(
+  test('decode(encode(x)) = x', async () => {
+    await fc.assert(
       fc.property(value, x => {
         expect(decode(encode(x))).toEqual(x)
       }),
@@ -77,8 +77,8 @@ describe.each(codecs)('$name', ({ value, encode, decode }) => {
     )
   })
 
-  test('a missing or a trailing byte is refused, or decodes to a value with the same encoding', () => {
-    fc.assert(
+  test('a missing or a trailing byte is refused, or decodes to a value with the same encoding', async () => {
+    await fc.assert(
       fc.property(value, fc.nat(), (x, cut) => {
         const encoded = encode(x)
         for (const changed of [encoded.subarray(0, cut % (encoded.length || 1)), new Uint8Array([...encoded, 0])]) {
@@ -89,8 +89,9 @@ describe.each(codecs)('$name', ({ value, encode, decode }) => {
     )
   })
 
-  test('decoded bytes are copies', () => {
-    const encoded = encode(fc.sample(value, { numRuns: 1, seed: 7 })[0])
+  test('decoded bytes are copies', async () => {
+    const [sample] = await fc.sample(value, { numRuns: 1, seed: 7 })
+    const encoded = encode(sample)
     const decoded = decode(Buffer.from(encoded))
     const buffer = Buffer.from(encoded)
     const again = decode(buffer)
@@ -115,11 +116,13 @@ function canonicalOrRefused(
   return true
 }
 
+const [sampleTransaction] = await fc.sample(transaction, { numRuns: 1 })
+
 test.each([
   [
     'a transaction with an amount above 2^53-1',
     () => {
-      const encoded = ssz.encodeTransaction(fc.sample(transaction, 1)[0]!)
+      const encoded = ssz.encodeTransaction(sampleTransaction!)
       encoded.fill(0xff, 4 + 64 + 64, 4 + 64 + 72)
       ssz.decodeTransaction(encoded)
     },
@@ -139,9 +142,10 @@ test.each([
   expect(decode).toThrow(expect.objectContaining({ name: 'DecodeError', code }))
 })
 
-test('the bounds match the encodings', () => {
+test('the bounds match the encodings', async () => {
+  const [message] = await fc.sample(headerMessage, { numRuns: 1 })
   const widest: SignedHeader = {
-    message: { ...fc.sample(headerMessage, 1)[0]!, parents: Array(MAX_PARENTS).fill(new Uint8Array(32)) },
+    message: { ...message!, parents: Array(MAX_PARENTS).fill(new Uint8Array(32)) },
     signature: new Uint8Array(64),
   }
   expect(ssz.encodeHeader(widest)).toHaveLength(MAX_HEADER_BYTES)
@@ -150,13 +154,14 @@ test('the bounds match the encodings', () => {
 /** Inputs in the default run; `TRELLIS_FUZZ=1000000` for the long one. */
 const inputs = Number(process.env.TRELLIS_FUZZ ?? 50_000)
 
-test(`decoders survive ${inputs} mutated inputs`, { tags: 'gate', timeout: 1_800_000 }, () => {
+test(`decoders survive ${inputs} mutated inputs`, { tags: 'gate', timeout: 1_800_000 }, async () => {
   const seed = Number(process.env.TRELLIS_SEED ?? 1)
-  const corpus = codecs.map(({ value, encode, decode }) => ({
-    encode,
-    decode,
-    samples: fc.sample(value, { numRuns: 40, seed }).map(encode),
-  }))
+  const corpus = await Promise.all(
+    codecs.map(async ({ value, encode, decode }) => {
+      const values = await fc.sample(value, { numRuns: 40, seed })
+      return { encode, decode, samples: values.map(encode) }
+    }),
+  )
   let state = seed
   // xorshift32: the run is repeated by its seed.
   const random = (below: number): number => {
@@ -204,8 +209,8 @@ function mutate(from: Uint8Array, other: Uint8Array, random: (below: number) => 
   return bytes
 }
 
-test('a block is its header and its body joined', () => {
-  fc.assert(
+test('a block is its header and its body joined', async () => {
+  await fc.assert(
     fc.property(header, body, (header, transactions) => {
       const joined = ssz.joinBlock(ssz.encodeHeader(header), ssz.encodeBody(transactions))
       expect(toHex(joined)).toBe(toHex(ssz.encodeBlock({ header, transactions })))
@@ -214,12 +219,12 @@ test('a block is its header and its body joined', () => {
   )
 })
 
-test('a block that was encoded for import is decoded to the same transactions, and other bytes are not', () => {
+test('a block that was encoded for import is decoded to the same transactions, and other bytes are not', async () => {
   const block = fc.record({
     header: fc.record({ message: headerMessage, signature: bytes(64) }),
     transactions: fc.array(transaction, { maxLength: 4 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(block, own => {
       const body = ssz.encodeBody(own.transactions)
       const encoded = ssz.encodeBlockForImport(own)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Rng } from '../../foundation/math/random.ts'
 import { compareDistance, KademliaTable } from '../peers/kademlia-table.ts'
@@ -81,8 +81,8 @@ describe('BlockGossip', () => {
     expect(state.relayed).toBe(1)
   })
 
-  test('asks no peer twice, keeps its bounds, and ends, whatever the answers', () => {
-    fc.assert(
+  test('asks no peer twice, keeps its bounds, and ends, whatever the answers', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 120 }),
         fc.integer({ min: 1, max: 12 }),

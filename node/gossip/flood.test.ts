@@ -1,5 +1,6 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { endless } from '../../test/fixtures/endless.ts'
 import type { ValidationResult } from '../port/stack.ts'
 import { Flood } from './flood.ts'
 
@@ -37,7 +38,7 @@ test('a message that no peer could take may be published again', () => {
   expect(flood.publish('m')).toEqual(new Set())
 })
 
-test('in any network a message stops circulating, and reaches all nodes connected through those that accept it', () => {
+test('in any network a message stops circulating, and reaches all nodes connected through those that accept it', async () => {
   const network = fc.integer({ min: 2, max: 12 }).chain(count =>
     fc.record({
       count: fc.constant(count),
@@ -50,10 +51,10 @@ test('in any network a message stops circulating, and reaches all nodes connecte
         maxLength: count,
       }),
       /** Which of the waiting steps is next: any order of arrival. */
-      order: fc.infiniteStream(fc.nat(1_000)),
+      order: endless(fc.nat(1_000)),
     }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(network, ({ count, links, verdicts, order }) => {
       const nodes = Array.from({ length: count }, () => new Flood())
       const peers = nodes.map((_, i) => [...new Set(links.flatMap(([a, b]) => (a === i ? [b] : b === i ? [a] : [])))])
@@ -88,7 +89,7 @@ test('in any network a message stops circulating, and reaches all nodes connecte
   )
 })
 
-test('its tables keep their bounds on any input', () => {
+test('its tables keep their bounds on any input', async () => {
   const bounds = { seen: 5, judged: 3 }
   const id = fc.nat(20).map(String)
   const peer = fc.nat(4).map(String)
@@ -97,7 +98,7 @@ test('its tables keep their bounds on any input', () => {
     fc.record({ kind: fc.constant('judged' as const), id, verdict: fc.constantFrom('accept', 'ignore', 'reject') }),
     fc.record({ kind: fc.constant('published' as const), id }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 200 }), events => {
       const flood = new Flood(bounds)
       for (const event of events) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   attemptLimit,
@@ -167,8 +167,8 @@ const event: fc.Arbitrary<InfectionEvent> = fc.oneof(
 )
 
 describe('with random events', () => {
-  test('no peer is asked twice, no bound is passed, and every item ends', () => {
-    fc.assert(
+  test('no peer is asked twice, no bound is passed, and every item ends', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(event, fc.integer({ min: 0, max: 2_000 })), { maxLength: 300 }),
         fc.integer({ min: 1, max: 5 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { MAX_COMING, MAX_OFFERING_PEERS, MAX_SETTLED, Offers } from './offers.ts'
 
@@ -14,10 +14,10 @@ test('an item is fetched from one peer, then from the next, and never again', ()
   expect(offers.offered('c', ['y'])).toEqual({ isNew: true, fetch: ['y'] })
 })
 
-test('every item finishes, no peer is asked twice for one, and none is fetched from two peers at once', () => {
+test('every item finishes, no peer is asked twice for one, and none is fetched from two peers at once', async () => {
   const peers = ['a', 'b', 'c', 'd']
   const step = fc.tuple(fc.constantFrom(...peers), fc.subarray(['1', '2', '3', '4', '5']), fc.boolean())
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), steps => {
       const offers = new Offers()
       const running = new Map<string, string>()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type Lane, type LaneLimits, lanes, Outbox } from './outbox.ts'
 
@@ -48,7 +48,7 @@ test('a full lane refuses, the others do not', () => {
   expect(outbox.offer('transaction', 'f', 10)).toBe(true)
 })
 
-test('returns every accepted item once and in the order of its lane, and keeps its bounds', () => {
+test('returns every accepted item once and in the order of its lane, and keeps its bounds', async () => {
   const room: LaneLimits = {
     consensus: { items: 4, bytes: 20 },
     block: { items: 2, bytes: 50 },
@@ -56,7 +56,7 @@ test('returns every accepted item once and in the order of its lane, and keeps i
     transaction: { items: 5, bytes: 25 },
   }
   const offer = fc.record({ lane: fc.constantFrom<Lane>(...lanes), bytes: fc.nat(30) })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(offer, fc.constant('take' as const)), { maxLength: 200 }), steps => {
       const outbox = new Outbox<{ lane: Lane; number: number }>(room)
       const kept: { lane: Lane; number: number }[] = []

@@ -2,7 +2,7 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, expect, test } from 'vitest'
 import { certify, hashNetwork, makeBlock } from '../../test/fixtures/node/chain.ts'
 import { type Block, blockHash, type Certificate, Chain, type Checkpoint, type Hash } from '../chain/index.ts'
@@ -53,7 +53,7 @@ function grow(chain: Chain, choices: readonly { readonly back: number; readonly 
 test('has the same head, main chain and reorgs as the full chain of its headers', async () => {
   const choice = fc.record({ back: fc.constantFrom(0, 0, 0, 1, 3), who: fc.nat(2) })
   await fc.assert(
-    fc.asyncProperty(fc.array(choice, { minLength: 1, maxLength: 30 }), async choices => {
+    fc.property(fc.array(choice, { minLength: 1, maxLength: 30 }), async choices => {
       const whole = new Chain(network.genesis)
       const blocks = grow(whole, choices)
       const { chain, store, headers } = await lightNode()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { AddressBook, MAX_NEW, MAX_NEW_PER_HOST, MAX_NEW_PER_SOURCE, MAX_TRIED } from './address-book.ts'
 import { MAX_ADDRESSES } from './exchange.ts'
@@ -46,7 +46,7 @@ describe('address book', () => {
     expect(again.size).toBe(1)
   })
 
-  test('keeps its bounds on any reports and dials', () => {
+  test('keeps its bounds on any reports and dials', async () => {
     const peer = fc.record({
       id: fc.nat(5_000).map(n => `p${n}`),
       addresses: fc.array(
@@ -65,7 +65,7 @@ describe('address book', () => {
         of: fc.nat(5_000),
       }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 150 }), steps => {
         const book = new AddressBook('p0')
         for (const [now, s] of steps.entries()) {

@@ -1,5 +1,6 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { endless } from '../../test/fixtures/endless.ts'
 import { artificialKey, commonPrefix, compareDistance, KademliaTable } from './kademlia-table.ts'
 
 const id = fc.string({ unit: fc.constantFrom(...'0123456789abcdef'), minLength: 8, maxLength: 8 })
@@ -15,8 +16,8 @@ test.each([
   expect(commonPrefix(a, b)).toBe(bits)
 })
 
-test('distance is the exclusive or, as a number', () => {
-  fc.assert(
+test('distance is the exclusive or, as a number', async () => {
+  await fc.assert(
     fc.property(id, id, id, (target, a, b) => {
       const distance = (other: string) => Number.parseInt(target, 16) ^ Number.parseInt(other, 16)
       const difference = (distance(a) >>> 0) - (distance(b) >>> 0)
@@ -68,33 +69,27 @@ test('a node seen again keeps one place, with its newest address', () => {
   expect(table.closest('00')).toEqual([node('80', 2)])
 })
 
-test('never has our own id or more than k nodes a bucket, and orders by distance', () => {
-  fc.assert(
-    fc.property(
-      id,
-      fc.array(id, { maxLength: 60 }),
-      id,
-      fc.infiniteStream(fc.boolean()),
-      (self, ids, target, alive) => {
-        const table = new KademliaTable(self, 3)
-        for (const other of ids) {
-          const challenge = table.seen(node(other))
-          if (challenge !== undefined) table.settle(challenge, alive.next().value)
-        }
-        const held = table.closest(target).map(({ id }) => id)
-        expect(held).not.toContain(self)
-        expect(new Set(held).size).toBe(held.length)
-        expect(held).toHaveLength(table.size)
-        expect(held).toEqual([...held].sort((a, b) => compareDistance(target, a, b)))
-        for (const bucket of Map.groupBy(held, other => commonPrefix(self, other)).values())
-          expect(bucket.length).toBeLessThanOrEqual(3)
-      },
-    ),
+test('never has our own id or more than k nodes a bucket, and orders by distance', async () => {
+  await fc.assert(
+    fc.property(id, fc.array(id, { maxLength: 60 }), id, endless(fc.boolean()), (self, ids, target, alive) => {
+      const table = new KademliaTable(self, 3)
+      for (const other of ids) {
+        const challenge = table.seen(node(other))
+        if (challenge !== undefined) table.settle(challenge, alive.next().value)
+      }
+      const held = table.closest(target).map(({ id }) => id)
+      expect(held).not.toContain(self)
+      expect(new Set(held).size).toBe(held.length)
+      expect(held).toHaveLength(table.size)
+      expect(held).toEqual([...held].sort((a, b) => compareDistance(target, a, b)))
+      for (const bucket of Map.groupBy(held, other => commonPrefix(self, other)).values())
+        expect(bucket.length).toBeLessThanOrEqual(3)
+    }),
   )
 })
 
-test('an artificial key shares exactly the bits it should', () => {
-  fc.assert(
+test('an artificial key shares exactly the bits it should', async () => {
+  await fc.assert(
     fc.property(
       id,
       fc.integer({ min: 0, max: 31 }),

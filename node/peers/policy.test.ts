@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Rng } from '../../foundation/math/random.ts'
 import type { PeerInfo } from '../port/stack.ts'
@@ -203,13 +203,13 @@ describe('policy', () => {
     expect(backoffMs(1_000, 1, true)).toBe(URGENT_CAP_MS)
   })
 
-  test('with random events no limit is exceeded, and no blocked or backed-off peer is dialled', () => {
+  test('with random events no limit is exceeded, and no blocked or backed-off peer is dialled', async () => {
     const step = fc.record({
       kind: fc.constantFrom('wait', 'wait', 'inbound', 'lose', 'offend', 'cut', 'heal'),
       n: fc.nat(80),
       ms: fc.integer({ min: 10, max: 5_000 }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 1e9 }), fc.array(step, { maxLength: 120 }), (seed, steps) => {
         const world = new World(seed)
         for (const { kind, n, ms } of steps) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   BAN_BELOW,
@@ -46,9 +46,9 @@ describe('scores', () => {
     expect(scores.offend('p', 'sync-no-answer', HALF_LIFE_MS)).toBe('ban')
   })
 
-  test('every ban ends, after any offences, and no score leaves its range', () => {
+  test('every ban ends, after any offences, and no score leaves its range', async () => {
     const offence = fc.record({ offence: fc.constantFrom(...Object.keys(offenceWeights)), waitMs: fc.nat(300_000) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(offence, { minLength: 1, maxLength: 60 }), steps => {
         const scores = new PeerScores()
         let now = 0

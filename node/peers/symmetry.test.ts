@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type ConnectionDirection, gone, isSymmetryOverdue, opened, type Symmetry } from './symmetry.ts'
 
@@ -39,9 +39,9 @@ test.each<[string, Opening[], Symmetry]>([
   expect(after(openings)).toEqual(expected)
 })
 
-test('one direction alone is overdue at the deadline, two never are', () => {
+test('one direction alone is overdue at the deadline, two never are', async () => {
   const opening = fc.tuple(fc.constantFrom<ConnectionDirection>('incoming', 'outgoing'), fc.nat(deadlineMs - 1))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(opening), unordered => {
       const openings = unordered.toSorted(([, a], [, b]) => a - b)
       const state = after(openings)

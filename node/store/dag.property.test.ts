@@ -2,8 +2,9 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { endless } from '../../test/fixtures/endless.ts'
 import { ed25519Network } from '../../test/fixtures/node/chain.ts'
 import {
   acts,
@@ -86,14 +87,14 @@ class GossipValidator {
 
 test('node, index and pool end the same for any arrival order of a DAG, and with a restart in between', async () => {
   const verifier = new Verifier()
-  const orders = fc.infiniteStream(fc.nat())
+  const orders = endless(fc.nat())
   await fc.assert(
-    fc.asyncProperty(acts, orders, fc.nat({ max: 100 }), async (list, order, percent) => {
+    fc.property(acts, orders, fc.nat({ max: 100 }), async (list, order, percent) => {
       const { items } = growDag(list, network)
       const blocks = byHash(items)
       const expected = new Chain(genesis)
       takeAll(expected, items)
-      const keyed = items.map(item => ({ item, key: order.next().value ?? 0 }))
+      const keyed = items.map(item => ({ item, key: order.next().value }))
       const shuffled = keyed.sort((a, b) => a.key - b.key).map(({ item }) => item)
 
       const directory = await mkdtemp(join(tmpdir(), 'trellis-dag-'))
@@ -128,7 +129,7 @@ test('node, index and pool end the same for any arrival order of a DAG, and with
         await rm(directory, { recursive: true })
       }
     }),
-    { numRuns: 12, interruptAfterTimeLimit: 30_000 },
+    { numRuns: 12, plugins: [fc.interruptAfterTimeLimit(30_000)] },
   )
 })
 

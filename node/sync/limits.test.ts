@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   defaultQuotas,
@@ -47,14 +47,14 @@ describe('rate limits', () => {
     expect(ask(REFUSAL_WINDOW_MS + 11)).toBe(false)
   })
 
-  test('never more than burst + rate x time, and a peer that waits gets its rate', () => {
+  test('never more than burst + rate x time, and a peer that waits gets its rate', async () => {
     const asks = fc.array(
       fc.record({ waitMs: fc.integer({ min: 0, max: 500 }), cost: fc.integer({ min: 1, max: 25 }) }),
       {
         maxLength: 200,
       },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(asks, list => {
         const table = new RequestLimits(quotas)
         const taken: [number, number][] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { MAX_LOCATOR } from '../chain/bounds.ts'
 import { DecodeError } from '../chain/ssz.ts'
@@ -55,8 +55,8 @@ const codecs = [
 ] as unknown as [string, fc.Arbitrary<unknown>, (value: unknown) => Uint8Array, (bytes: Uint8Array) => unknown][]
 
 describe.each(codecs)('%s', (_, arbitrary, encode, decode) => {
-  test('decode(encode(x)) = x', () => {
-    fc.assert(
+  test('decode(encode(x)) = x', async () => {
+    await fc.assert(
       fc.property(arbitrary, value => {
         expect(decode(encode(value))).toEqual(value)
       }),
@@ -64,9 +64,9 @@ describe.each(codecs)('%s', (_, arbitrary, encode, decode) => {
     )
   })
 
-  test('mutated bytes decode to a canonical value or raise DecodeError', () => {
+  test('mutated bytes decode to a canonical value or raise DecodeError', async () => {
     const mutation = fc.record({ at: fc.nat(5_000), to: fc.nat(255), cut: fc.nat(40), add: fc.nat(3) })
-    fc.assert(
+    await fc.assert(
       fc.property(arbitrary, mutation, (value, { at, to, cut, add }) => {
         const bytes = Uint8Array.from([...encode(value), ...new Uint8Array(add)])
         if (bytes.length > 0) bytes[at % bytes.length] = to

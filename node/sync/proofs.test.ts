@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { hashNetwork, nextBlock, signTransaction } from '../../test/fixtures/node/chain.ts'
 import {
@@ -46,10 +46,10 @@ const orNothing = <T>(read: () => T): T | undefined => {
   }
 }
 
-test('proves accounts and their absence; a changed bit proves nothing', () => {
+test('proves accounts and their absence; a changed bit proves nothing', async () => {
   const state = chain.stateAt(chain.head.hash)!
   const places = [...network.accounts.map(({ publicKey }) => publicKey), absent]
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...places), fc.nat(), (address, bit) => {
       const bytes = encodeAccountProof(proveAccount(state, address))
       expect(bytes.length).toBeLessThanOrEqual(MAX_PROOF_BYTES)
@@ -61,9 +61,9 @@ test('proves accounts and their absence; a changed bit proves nothing', () => {
   )
 })
 
-test('proves a transaction in its block; a changed bit, another id or another block proves nothing', () => {
+test('proves a transaction in its block; a changed bit, another id or another block proves nothing', async () => {
   const other = nextBlock(chain, network.validators).header.message.bodyRoot
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(block.transactions.length - 1), fc.nat(), (index, bit) => {
       const id = transactionId(block.transactions[index]!, chain.domain)
       const proof = proveTransaction(block.transactions, id, chain.domain)!

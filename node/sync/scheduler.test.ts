@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { type Behaviour, type PeerOptions, SimulatedWorld } from '../../test/fixtures/node/sync-world.ts'
 import { MAX_BODIES_PER_REQUEST, STALL_MS } from './bounds.ts'
@@ -145,7 +145,7 @@ describe('scheduler', () => {
     },
   )
 
-  test('reaches the best valid head among any peers of which one is honest', { tags: 'gate' }, () => {
+  test('reaches the best valid head among any peers of which one is honest', { tags: 'gate' }, async () => {
     const peer = fc.record({
       behaviour: fc.constantFrom<Behaviour>('honest', 'honest', ...wicked),
       latencyMs: fc.integer({ min: 1, max: 300 }),
@@ -160,7 +160,7 @@ describe('scheduler', () => {
       growth: fc.integer({ min: 0, max: 10 }),
       importMs: fc.constantFrom(0.1, 1, 5),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(arbitrary, ({ others, height, ownHeight, forkHeight, ...rest }) => {
         const own = Math.min(ownHeight, height - 1)
         const world = new SimulatedWorld({

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { ED25519_TORSION_SUBGROUP, ed25519 } from '@noble/curves/ed25519.js'
 import { bytesToNumberLE, concatBytes, numberToBytesLE } from '@noble/curves/utils.js'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { signingKey } from '../../foundation/secrets/ed25519.ts'
 import type { SignatureJob } from '../chain/types.ts'
@@ -69,14 +69,14 @@ describe.each<[string, (job: SignatureJob) => boolean]>([
   test.each(accepted)('is accepted: %s', (_, jobs) => expect(jobs.map(verify)).not.toContain(false))
   test.each(refused)('is refused: %s', (_, jobs) => expect(jobs.map(verify)).not.toContain(true))
 
-  test('is refused when any one bit differs', () => {
+  test('is refused when any one bit differs', async () => {
     const part = fc.constantFrom('publicKey', 'message', 'signature' as const)
     const flipping = fc.property(part, fc.nat(), (name, bit) => {
       const bytes = ordinary[name].slice()
       bytes[(bit >> 3) % bytes.length]! ^= 1 << (bit & 7)
       return !verify({ ...ordinary, [name]: bytes })
     })
-    fc.assert(flipping, { numRuns: 40 })
+    await fc.assert(flipping, { numRuns: 40 })
   })
 })
 

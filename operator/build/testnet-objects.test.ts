@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { stringify } from 'yaml'
 import { type ExecutionConfig, executionConfigSchema } from '../../api/configs/execution-config.ts'
@@ -304,7 +304,7 @@ describe('layers of a configuration', () => {
     },
   )
 
-  test('merge to the original configuration for all values', () => {
+  test('merge to the original configuration for all values', async () => {
     const value = fc.dictionary(
       fc.constantFrom('a', 'b', 'c'),
       fc.oneof(
@@ -314,7 +314,7 @@ describe('layers of a configuration', () => {
       ),
     )
     const node = fc.record({ group: fc.constantFrom('g', 'h'), value })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(node, { minLength: 1, maxLength: 6 }), nodes => {
         const configs = nodes.map(
           ({ group, value }, index) =>

@@ -1,6 +1,6 @@
 // Random events for experiments, runners and the operator, in any order: two runs never overlap, and each ends.
 // @module-tag gate
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { ExperimentPhase, ExperimentStatus } from '../../api/cluster/status.ts'
 import {
@@ -113,9 +113,9 @@ class Lab {
   }
 }
 
-test('experiments on one testnet never run at once, and all end', () => {
+test('experiments on one testnet never run at once, and all end', async () => {
   const policies = fc.array(fc.constantFrom('refuse' as const, 'queue' as const), { minLength: 2, maxLength: 4 })
-  fc.assert(
+  await fc.assert(
     fc.property(policies, fc.array(step, { maxLength: 30 }), (whenBusy, steps) => {
       const lab = new Lab(whenBusy)
       for (const each of steps) {

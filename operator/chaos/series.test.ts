@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { EndPhase } from '../../api/cluster/status.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
@@ -126,8 +126,8 @@ describe('repeats', () => {
     expect(lab.made).toEqual(['nightly-1'])
   })
 
-  test('end the same way wherever an operator dies', { tags: 'gate' }, () => {
-    fc.assert(
+  test('end the same way wherever an operator dies', { tags: 'gate' }, async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat({ max: 3 }), { maxLength: 24 }), deaths => {
         const lab = new Lab({ repeat: 3, keep: 1 })
         for (let step = 0; step < 40 && !isOver(lab.series); step++) {

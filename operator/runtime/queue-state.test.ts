@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { QueueState } from './queue-state.ts'
 
@@ -44,7 +44,7 @@ describe('a work queue', () => {
     expect(queue.retry('a', 0, half)).toBe(7.5)
   })
 
-  test('loses no key, and gives none to two workers, for any sequence of calls', () => {
+  test('loses no key, and gives none to two workers, for any sequence of calls', async () => {
     const key = fc.constantFrom('a', 'b', 'c')
     const command = fc.oneof(
       fc.record({ do: fc.constant('add' as const), key }),
@@ -52,7 +52,7 @@ describe('a work queue', () => {
       fc.record({ do: fc.constant('take' as const) }),
       fc.record({ do: fc.constant('done' as const), fails: fc.boolean(), nth: fc.nat(2) }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command, { maxLength: 80 }), commands => {
         const queue = new QueueState()
         const held = new Map<string, number>()

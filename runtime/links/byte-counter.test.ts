@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { actionOf, ByteCounter, type Influence, noBytes } from './byte-counter.ts'
 
@@ -38,14 +38,14 @@ test.each([
   [{ drop: false }, 'nothing'],
 ] as const)('%j: %s', (link, action) => expect(actionOf(link)).toBe(action))
 
-test('a row counts each byte that it acts on once, however links change', () => {
+test('a row counts each byte that it acts on once, however links change', async () => {
   const names = ['slow', 'thin', 'cut', 'lost'] as const
   const step = fc.record({
     arrive: fc.integer({ min: 0, max: 5 }),
     leave: fc.integer({ min: 0, max: 5 }),
     rows: fc.subarray([...names]),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), steps => {
       const rows = {
         slow: influence('delayedBytes'),

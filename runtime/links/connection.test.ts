@@ -1,6 +1,6 @@
 import type { MultiaddrConnection } from '@libp2p/interface'
 import { multiaddrConnectionPair } from '@libp2p/utils'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import type { Link } from '../../api/control/link.ts'
 import { ShapedConnection } from './connection.ts'
@@ -59,7 +59,7 @@ test('each end receives what the other wrote, however links change and readers p
     fc.record({ kind: fc.constantFrom('pause', 'resume', 'turn') }),
   ) as fc.Arbitrary<{ kind: string; size?: number; link?: Link }>
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 30 }), async steps => {
+    fc.property(fc.array(step, { maxLength: 30 }), async steps => {
       const { links, shaped, other, set } = start()
       const here = received(shaped)
       const there = received(other)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { dropsEverything, type Link } from '../../api/control/link.ts'
 import type { Rng } from '../../foundation/math/random.ts'
@@ -50,8 +50,8 @@ describe('shaper', () => {
     expect(arrivals).toEqual(expected)
   })
 
-  test('with any links every byte leaves once and in order, none during a drop, and all once the link opens', () => {
-    fc.assert(
+  test('with any links every byte leaves once and in order, none during a drop, and all once the link opens', async () => {
+    await fc.assert(
       fc.property(fc.array(stepArbitrary, { maxLength: 60 }), rngArbitrary, (steps, rng) => {
         const shaper = new Shaper<Piece>()
         let now = 0
@@ -87,8 +87,8 @@ describe('shaper', () => {
     )
   })
 
-  test('no piece leaves earlier than delay and rate allow', () => {
-    fc.assert(
+  test('no piece leaves earlier than delay and rate allow', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 300 }),
         fc.option(fc.integer({ min: 100, max: 100_000 }), { nil: undefined }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Roster } from '../../api/configs/node-config.ts'
 import { standingLinks } from './standing.ts'
@@ -49,7 +49,7 @@ test('a link within a region is between its nodes, not with oneself', () => {
   expect(only?.peers.map(({ name }) => name)).toEqual(['a-1'])
 })
 
-test('every pair has the link of its regions and its direction, once', () => {
+test('every pair has the link of its regions and its direction, once', async () => {
   const region = fc.constantFrom('x', 'y', 'z')
   const rows = fc.uniqueArray(
     fc.record({
@@ -63,7 +63,7 @@ test('every pair has the link of its regions and its direction, once', () => {
     }),
     { selector: ({ from, to }) => `${from} ${to}` },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(region, { minLength: 1, maxLength: 8 }), rows, (regions, links) => {
       const nodes = regions.map((at, index) => ({ name: `n-${index}`, peerId: `p-${index}`, region: at }))
       for (const self of nodes) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { rowOf } from '../../test/fixtures/chaos/agent-rows.ts'
 import { ExperimentRows, LeaseRefused, type Now } from './experiment-rows.ts'
@@ -96,7 +96,7 @@ test('setting the wall clock does not lengthen a lease', () => {
   expect(ends(leases)).toEqual([['cut', 10_000]])
 })
 
-test('no sequence of requests keeps a row longer than one lease after the last accepted one', () => {
+test('no sequence of requests keeps a row longer than one lease after the last accepted one', async () => {
   const request = fc.record({
     kind: fc.constantFrom('put', 'renew', 'end', 'expire'),
     run: fc.integer({ min: 0, max: 2 }),
@@ -104,7 +104,7 @@ test('no sequence of requests keeps a row longer than one lease after the last a
     until: fc.integer({ min: -2_000, max: 30_000 }),
     endsAt: fc.integer({ min: -2_000, max: 90_000 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(request, { maxLength: 30 }), requests => {
       const leases = start()
       const granted = new Map<string, number>()

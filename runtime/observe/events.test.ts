@@ -1,9 +1,9 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Events } from './events.ts'
 
-test('the ring keeps the latest events, in order and numbered without gaps', () => {
-  fc.assert(
+test('the ring keeps the latest events, in order and numbered without gaps', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 8 }), fc.nat(30), fc.nat(35), (max, count, after) => {
       const events = new Events({ max, now: () => 5 })
       for (let i = 1; i <= count; i++) events.emit({ kind: 'finalized', hash: '', height: i })

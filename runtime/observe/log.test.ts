@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { lastWords, readJsonLogLine } from '../../api/observing/json-log.ts'
 import { Log, MAX_LINE } from './log.ts'
@@ -50,8 +50,8 @@ test('secrets are hidden at any depth', () => {
   expect(lines[0]).not.toContain('s3cret')
 })
 
-test('every line is bounded JSON without a line break inside, whatever the fields', () => {
-  fc.assert(
+test('every line is bounded JSON without a line break inside, whatever the fields', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ maxLength: 20_000 }),
       fc.dictionary(fc.string(), fc.anything(), { maxKeys: 60 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { CRASH_WINDOW_MS, decideRestart, MAX_CRASHES, RESTART_BASE_MS, RESTART_CAP_MS } from './restart-policy.ts'
 
@@ -30,8 +30,8 @@ test('while its testnet starts, a node is given up at its second crash, however 
   expect(decideRestart([0], 2 * CRASH_WINDOW_MS, 1, () => 0, true).kind).toBe('give-up')
 })
 
-test('delays stay within their limits, and a node that always crashes is finally not restarted', () => {
-  fc.assert(
+test('delays stay within their limits, and a node that always crashes is finally not restarted', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.nat(1_000), { minLength: MAX_CRASHES + 1, maxLength: 20 }),
       fc.double({ min: 0, max: 1, noNaN: true }),

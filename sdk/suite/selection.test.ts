@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Comparison, Result } from '../../api/results/verdict.ts'
 import { takeShard, withoutPassed } from './selection.ts'
@@ -6,9 +6,9 @@ import { takeShard, withoutPassed } from './selection.ts'
 const runsOf = (times: readonly number[]) =>
   times.map((expectedMs, index) => ({ values: { experiment: `e${index}` }, expectedMs }))
 
-test('each run is in exactly one shard, and no shard has more than one run of work beyond another', () => {
+test('each run is in exactly one shard, and no shard has more than one run of work beyond another', async () => {
   const times = fc.array(fc.integer({ min: 1, max: 300 }), { minLength: 1, maxLength: 40 })
-  fc.assert(
+  await fc.assert(
     fc.property(times, fc.integer({ min: 1, max: 9 }), (times, of) => {
       const runs = runsOf(times)
       const shards = Array.from({ length: of }, (_, index) => takeShard(runs, { number: index + 1, of }).runs)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { PlainAbortController, PlainAbortSignal } from './abort.ts'
 
@@ -24,9 +24,9 @@ function history(Controller: typeof AbortController, Signal: typeof AbortSignal,
   })
 }
 
-test("signals abort and call their listeners like Node's", () => {
+test("signals abort and call their listeners like Node's", async () => {
   const step = fc.tuple(fc.constantFrom('abort', 'combine', 'listen', 'remove'), fc.nat(9), fc.nat(9))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20 }), steps => {
       expect(history(PlainAbortController as never, PlainAbortSignal as never, steps)).toEqual(
         history(AbortController, AbortSignal, steps),

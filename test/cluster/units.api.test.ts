@@ -1,6 +1,6 @@
 // Units are text, and their ranges are CEL on the server and code in the parser: whatever is written, both agree.
 // @module-tag full
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeAll, describe, expect, inject, test } from 'vitest'
 import { checkTestnet } from '../../api/check/testnet.ts'
 import { testnetSchema } from '../../api/testnet/testnet.ts'
@@ -76,7 +76,7 @@ describe.skipIf(tier.missing !== undefined)('parser and API server', () => {
   test.each(cases)('agree on %s', async (_name, documents, plural) => {
     const path = `/apis/trellis.dev/v1alpha1/namespaces/default/${plural}?dryRun=All&fieldValidation=Strict`
     const outcomes = new Set<boolean>()
-    for (const document of fc.sample(documents, { seed: SEED, numRuns: SAMPLES })) {
+    for (const document of await fc.sample(documents, { seed: SEED, numRuns: SAMPLES })) {
       const expected = plural === 'testnets' ? testnetTaken(document) : experimentTaken(document)
       const { status, body } = await askApi(tier.address!, path, { method: 'POST', body: document })
       const about = `seed ${SEED}: ${JSON.stringify(document)}: ${status} ${body.message ?? ''}`
@@ -93,7 +93,8 @@ describe.skipIf(tier.missing !== undefined)('parser and API server', () => {
     const readable = (amount: { cpu: string; memory: string }): boolean =>
       testnetTaken(testnet({ defaults: { resources: { requests: amount } } }))
     let compared = 0
-    for (const { cpu, memory } of fc.sample(amounts, { seed: SEED, numRuns: 400 }).filter(readable)) {
+    const samples = await fc.sample(amounts, { seed: SEED, numRuns: 400 })
+    for (const { cpu, memory } of samples.filter(readable)) {
       const { status, body } = await askApi(tier.address!, path, { method: 'POST', body: podWith({ cpu, memory }) })
       expect(status, body.message).toBe(201)
       const [{ resources }] = (body.spec as { containers: [{ resources: { requests: object } }] }).containers

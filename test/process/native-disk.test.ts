@@ -13,7 +13,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
 import type { FolderModel } from '../../api/control/host-faults.ts'
@@ -226,7 +226,7 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
       )
       const roots = Array.from({ length: 40 }, (_, root) => root)
       // Each call of `sample` begins with the same seed.
-      const calls = fc.sample(step, 2 * 15 * roots.length)
+      const calls = await fc.sample(step, { numRuns: 2 * 15 * roots.length })
       const steps = () =>
         calls
           .splice(0, 15)
@@ -302,7 +302,7 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
       place.map(n => `fs.writeFileSync(f, 'w${n}')`),
       fc.constant("fs.fsyncSync(d); synced[f] = fs.readFileSync(f, 'utf8')"),
     )
-    const files = fc.sample(fc.array(step, { maxLength: 12, size: 'max' }), 150)
+    const files = await fc.sample(fc.array(step, { maxLength: 12, size: 'max' }), { numRuns: 150 })
     const scripts = files.map(
       (steps, f) => `{ const f = '${f}', d = fs.openSync(f, 'w+'); synced[f] = ''; ${steps.join('; ')} }`,
     )
@@ -313,7 +313,8 @@ describe.skipIf('problem' in tracer)('a power loss', () => {
 
   test('leaves each page as it was at its last sync, also with mappings and with syncs of a range', async () => {
     const steps = fc.array(fc.tuple(fc.constantFrom(...pageSteps), fc.nat(4)), { maxLength: 20, size: 'max' })
-    const files = fc.sample(steps, 200).map(modelPages)
+    const samples = await fc.sample(steps, { numRuns: 200 })
+    const files = samples.map(modelPages)
     const lines = files.map(({ words }, f) => `${pageUser} ${f} ${words}`)
     const { losePower, read } = await run(`${WATCH}; sh('${lines.join(' && ')}')`)
     losePower()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { seededRng } from '../../foundation/math/random.ts'
 import { followings, peerings, type StaticShape } from './topology.ts'
@@ -16,7 +16,7 @@ test.each([
   for (const [name, list] of Object.entries(expected)) expect(peers.get(name)).toEqual(list)
 })
 
-test('every shape is connected at any time, symmetric, without loops and the same for the same seed; random keeps its degree', () => {
+test('every shape is connected at any time, symmetric, without loops and the same for the same seed; random keeps its degree', async () => {
   const world = fc.record({
     shape: fc.constantFrom<StaticShape>('full', 'ring', 'star', 'random'),
     count: fc.integer({ min: 3, max: 60 }),
@@ -25,7 +25,7 @@ test('every shape is connected at any time, symmetric, without loops and the sam
     /** When nodes join; the others exist from the beginning. */
     times: fc.array(fc.nat(3), { maxLength: 60 }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(world, ({ shape, count, wanted, seed, times }) => {
       const degree = Math.min(wanted, count - 1)
       const names = named(count)

@@ -1,5 +1,5 @@
 import { PassThrough } from 'node:stream'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createElement } from 'react'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { ink } from '../../test/fixtures/dashboard-screen.ts'
@@ -94,7 +94,7 @@ describe('pasted text is not read as keys', () => {
   })
   test('no paste is read as keys or kept whole, whatever its text and pieces', () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.oneof(fc.constantFrom('\u001b', '\u001b[201~', '\u001b[20', 'q', '\r', 'y'), fc.string()), {
           maxLength: 400,
         }),

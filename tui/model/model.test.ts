@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { MAX_LISTED_EVENTS, MAX_SPREADS, update } from '../../sdk/watch/state.ts'
 import { NOW, names, picture, watching } from '../../test/fixtures/watched-testnet.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { createElement } from 'react'
 import { describe, expect, test } from 'vitest'
 import { coloured, type Style } from '../../foundation/text/theme.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type CalendarEntry, resolveCalendar } from '../../../api/testnet/calendar.ts'
 import { boundaryText, entryText, lastBoundary, nextBoundaries, nextBoundary } from './calendar.ts'
@@ -21,9 +21,9 @@ test.each<[Partial<CalendarEntry>, number, number | undefined, number | undefine
   expect(nextBoundary(entry, atHeight(height))?.at).toBe(next)
 })
 
-test('no boundary of a period lies between the last and the next', () => {
+test('no boundary of a period lies between the last and the next', async () => {
   const count = fc.integer({ min: 1, max: 10_000 })
-  fc.assert(
+  await fc.assert(
     fc.property(count, count, count, (every, at, above) => {
       const entry: CalendarEntry = { name: 'epoch', unit: 'blocks', every, at }
       const position = atHeight(at + above)

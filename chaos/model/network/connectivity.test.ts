@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { compile } from '../../faults/compile.ts'
 import type { Shape } from '../../faults/partition/shapes/index.ts'
@@ -39,14 +39,14 @@ const star = (count: number): ConnectedNode[] => {
   return names.map((name, index) => ({ name, peers: index === 0 ? names.slice(1) : ['n0'] }))
 }
 
-test('finds the same connected nodes as following every link', () => {
+test('finds the same connected nodes as following every link', async () => {
   const action = fc
     .record({
       shape: fc.constantFrom(...shapes),
       direction: fc.constantFrom('both' as const, 'in' as const, 'out' as const),
     })
     .map(({ shape, direction }) => partition(shape, ['bridge', 'majorities-ring'].includes(shape) ? 'both' : direction))
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.string(),
       fc.integer({ min: 4, max: 12 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { seededRng } from '../../../foundation/math/random.ts'
 import { compile } from '../../faults/compile.ts'
@@ -86,8 +86,8 @@ test('a one-way cut gives the sender an out row and the receiver an in row, and 
   ])
 })
 
-test('rows contain exactly the links that the rules give', () => {
-  fc.assert(
+test('rows contain exactly the links that the rules give', async () => {
+  await fc.assert(
     fc.property(
       fc.string(),
       fc.constantFrom('halves', 'random-halves', 'isolate', 'minority-third', 'bridge', 'majorities-ring'),
@@ -133,8 +133,8 @@ test.each([
   expect(selectNodes(nodes, select, seededRng('s')).map(({ name }) => name)).toEqual(expected)
 })
 
-test('a sample has the requested size, keeps the order, and depends on the seed only', () => {
-  fc.assert(
+test('a sample has the requested size, keeps the order, and depends on the seed only', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.integer({ min: 1, max: 6 }), (seed, count) => {
       const picked = selectNodes(nodes, { count }, seededRng(seed))
       expect(picked).toHaveLength(Math.min(count, 4))

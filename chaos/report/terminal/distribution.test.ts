@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { histogram } from './distribution.ts'
 
@@ -11,8 +11,8 @@ test('a histogram has round ranges, also empty ones, and bars in proportion', ()
   ])
 })
 
-test('a histogram counts every value once, in at most eight bars', () => {
-  fc.assert(
+test('a histogram counts every value once, in at most eight bars', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(1_000_000), { minLength: 1 }), values => {
       const counts = histogram(values, String).map(line => Number(line.split(' ').at(-1)))
       expect(counts.length).toBeLessThanOrEqual(8)

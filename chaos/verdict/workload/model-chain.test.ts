@@ -1,5 +1,5 @@
 // @module-tag gate
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Operation } from '../../../api/workload/operations.ts'
 import { modelChainRun } from '../../../test/fixtures/chaos/model-chain.ts'
@@ -17,9 +17,9 @@ function checked(run: RunRecord) {
 
 const seed = fc.noShrink(fc.noBias(fc.nat()))
 
-test('a sound chain with reorgs, restarts and blocks that nobody saw never fails', { timeout: 60_000 }, () => {
+test('a sound chain with reorgs, restarts and blocks that nobody saw never fails', { timeout: 60_000 }, async () => {
   const chains = fc.record({ seed, isPolled: fc.boolean(), isRough: fc.boolean(), skipsHeights: fc.boolean() })
-  fc.assert(
+  await fc.assert(
     fc.property(chains, chain => {
       const { results, failures } = checked(modelChainRun({ ...chain, operations: 2_000 }))
       expect(failures.map(({ text }) => text)).toEqual([])
@@ -42,8 +42,8 @@ const mistakes: Record<string, (right: Operation) => Operation | false> = {
     it.kind === 'events' && it.events!.length > 0 && { ...it, events: [it.events![0]!, ...it.events!] },
 }
 
-test('one wrong answer among 10,000 operations is caught and shown', { timeout: 60_000 }, () => {
-  fc.assert(
+test('one wrong answer among 10,000 operations is caught and shown', { timeout: 60_000 }, async () => {
+  await fc.assert(
     fc.property(seed, fc.integer({ min: 30_000, max: 48_000 }), (seed, from) => {
       const run = modelChainRun({ seed, operations: 10_000 })
       for (const [name, mistake] of Object.entries(mistakes)) {

@@ -1,5 +1,6 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { endless } from '../../../test/fixtures/endless.ts'
 import { toHex } from '../hex.ts'
 import { DecodeError } from '../ssz.ts'
 import { proveAccount, verifyAccountProof } from './account-proof.ts'
@@ -27,13 +28,13 @@ const apply = (state: State, list: readonly (readonly [Uint8Array, Account])[]):
   list.reduce((at, [where, what]) => setAccount(at, where, what), state)
 const rootOf = (state: State): string => toHex(stateRoot(state))
 
-test('reads like a map, and its root depends only on the accounts', () => {
-  fc.assert(
-    fc.property(changes, fc.infiniteStream(fc.nat()), (list, order) => {
+test('reads like a map, and its root depends only on the accounts', async () => {
+  await fc.assert(
+    fc.property(changes, endless(fc.nat()), (list, order) => {
       const state = apply(emptyState, list)
       const model = new Map(list.map(([where, what]) => [toHex(where), [where, what] as const]))
       for (const [where, what] of model.values()) expect(getAccount(state, where)).toEqual(what)
-      const shuffled = [...model.values()].map(entry => ({ entry, key: order.next().value ?? 0 }))
+      const shuffled = [...model.values()].map(entry => ({ entry, key: order.next().value }))
       shuffled.sort((a, b) => a.key - b.key)
       expect(
         rootOf(
@@ -51,8 +52,8 @@ test('reads like a map, and its root depends only on the accounts', () => {
   )
 })
 
-test('an old state is not changed by later ones, and undoing a change restores its root', () => {
-  fc.assert(
+test('an old state is not changed by later ones, and undoing a change restores its root', async () => {
+  await fc.assert(
     fc.property(changes, address, account, (list, where, what) => {
       const state = apply(emptyState, list)
       const root = rootOf(state)
@@ -66,8 +67,8 @@ test('an old state is not changed by later ones, and undoing a change restores i
   )
 })
 
-test('proofs of presence and absence are valid only for their root', () => {
-  fc.assert(
+test('proofs of presence and absence are valid only for their root', async () => {
+  await fc.assert(
     fc.property(changes, address, fc.nat(), fc.maxSafeNat(), (list, where, at, other) => {
       const state = apply(emptyState, list)
       const root = stateRoot(state)
@@ -101,8 +102,8 @@ test('a leaf from elsewhere in the tree proves no absence', () => {
   }
 })
 
-test('a state survives encoding; malformed bytes are refused', () => {
-  fc.assert(
+test('a state survives encoding; malformed bytes are refused', async () => {
+  await fc.assert(
     fc.property(changes, list => {
       const state = apply(emptyState, list)
       expect(rootOf(decodeState(encodeState(state)))).toBe(rootOf(state))

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { blockOn, distinctTransactions } from '../../../test/fixtures/node/stack-chain.ts'
 import { encodeBlock, encodeBody, fromHex, type SignedTransaction } from '../../chain/index.ts'
@@ -69,13 +69,13 @@ test.each([
   expect(connected({ a: [] }).relays.a!.compact(bytes, 'b')).toBeUndefined()
 })
 
-test('one round trip brings exactly the missing transactions', () => {
+test('one round trip brings exactly the missing transactions', async () => {
   const property = fc.property(fc.shuffledSubarray(all, { maxLength: all.length - 1 }), pool => {
     const { pass, log, idAt } = connected({ a: [], b: pool })
     pass('a', 'b')
     expect([idAt('b'), log]).toEqual([id, [`b asks a for ${all.length - pool.length}`, 'a answers']])
   })
-  fc.assert(property, { numRuns: 10 })
+  await fc.assert(property, { numRuns: 10 })
 })
 
 test('a node prefills what it lacked itself', () => {

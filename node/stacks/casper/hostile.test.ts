@@ -1,7 +1,7 @@
 // Tests with a peer that proves its identity and then breaks the rules.
 // @module-tag gate
 import { randomBytes } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, expect, test } from 'vitest'
 import { anyMessage } from '../../../test/fixtures/node/casper-messages.ts'
 import { GENESIS_HASH, startNode, type TestNode, testConfig, until } from '../../../test/fixtures/node/stacks.ts'
@@ -215,7 +215,8 @@ test('random messages of one peer do not affect others', async () => {
   const node = await victim()
   const { channel } = await stranger(node)
   await connected(node)
-  for (const message of fc.sample(anyMessage, 5_000)) await channel.sendInTurn('consensus', message, channel.closed)
+  const messages = await fc.sample(anyMessage, { numRuns: 5_000 })
+  for (const message of messages) await channel.sendInTurn('consensus', message, channel.closed)
   await until(
     () => node.offences.length > 0,
     () => node.offences,

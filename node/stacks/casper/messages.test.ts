@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { anyMessage } from '../../../test/fixtures/node/casper-messages.ts'
 import { decodeMessage, encodeMessage, type Message, MessageError } from './messages.ts'
@@ -14,16 +14,16 @@ const plain = (message: Message) =>
     ]),
   )
 
-test('decoding returns the encoded message', () => {
-  fc.assert(
+test('decoding returns the encoded message', async () => {
+  await fc.assert(
     fc.property(anyMessage, sent => {
       expect(plain(decodeMessage(encodeMessage(sent)))).toEqual(sent)
     }),
   )
 })
 
-test('altered bytes decode to another valid message or throw MessageError', () => {
-  fc.assert(
+test('altered bytes decode to another valid message or throw MessageError', async () => {
+  await fc.assert(
     fc.property(anyMessage, fc.nat(), byte, fc.uint8Array(), (sent, at, value, more) => {
       const bytes = Buffer.concat([encodeMessage(sent), more])
       bytes[at % bytes.length] = value

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type Lane, lanes } from '../../gossip/outbox.ts'
 import { Joiner, PIECE_BYTES, PieceError, splitIntoPieces } from './pieces.ts'
@@ -15,12 +15,12 @@ function* chunks(bytes: Uint8Array, sizes: readonly number[]) {
   }
 }
 
-test('interleaved messages arrive complete and in the order of their lane', () => {
+test('interleaved messages arrive complete and in the order of their lane', async () => {
   const message = fc.record({
     lane: fc.constantFrom<Lane>('block', 'answer'),
     bytes: fc.uint8Array({ maxLength: 3 * PIECE_BYTES, size: 'max' }),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(message, { maxLength: 6 }),
       fc.array(fc.integer({ min: 500, max: 40_000 })),
@@ -73,8 +73,8 @@ test('the first message has a lower limit than later ones', () => {
   expect(joiner.push(Buffer.concat([...splitIntoPieces('consensus', new Uint8Array(50)), long])).length).toBe(2)
 })
 
-test('random bytes cause no other error than PieceError', () => {
-  fc.assert(
+test('random bytes cause no other error than PieceError', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array()), parts => {
       const joiner = new Joiner(limits)
       try {
@@ -86,9 +86,9 @@ test('random bytes cause no other error than PieceError', () => {
   )
 })
 
-test('a message arrives if it is within the limit of its lane, and is refused otherwise', () => {
+test('a message arrives if it is within the limit of its lane, and is refused otherwise', async () => {
   const excessBytes = fc.oneof(fc.constantFrom(0, 1), fc.integer({ min: -100, max: PIECE_BYTES }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...lanes), excessBytes, (lane, excess) => {
       const length = limits[lane] + excess
       const join = () => new Joiner(limits).push(Buffer.concat(splitIntoPieces(lane, new Uint8Array(length))))

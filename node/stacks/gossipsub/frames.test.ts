@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { RequestRefused } from '../../port/stack.ts'
 import {
@@ -46,8 +46,8 @@ describe('frames', () => {
     }
   })
 
-  test('the frames do not depend on how the bytes are split', () => {
-    fc.assert(
+  test('the frames do not depend on how the bytes are split', async () => {
+    await fc.assert(
       fc.property(fc.array(frame, { maxLength: 8 }), fc.array(fc.nat(300), { maxLength: 30 }), (frames, cuts) => {
         const bytes = encode(frames)
         const out = parse(bytes, cuts).map(f => [f.kind, Buffer.from(f.payload).toString('hex')])
@@ -57,8 +57,8 @@ describe('frames', () => {
     )
   })
 
-  test('random bytes result in FrameError or frames within the limits', () => {
-    fc.assert(
+  test('random bytes result in FrameError or frames within the limits', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), bytes => {
         try {
           for (const { kind, payload } of parse(bytes, [])) {

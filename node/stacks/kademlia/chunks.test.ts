@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { zstdCompressSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { chunksOf, itemsOf, ZSTD } from './chunks.ts'
 import type { Chunk } from './protocol/services.ts'
@@ -25,7 +25,7 @@ test('items are the same after they are sent in chunks of any size', async () =>
     fc.nat(200_000).map(length => new Uint8Array(length)),
   )
   await fc.assert(
-    fc.asyncProperty(fc.array(item, { maxLength: 4 }), fc.nat(5_000), fc.boolean(), async (items, chunkSize, zstd) => {
+    fc.property(fc.array(item, { maxLength: 4 }), fc.nat(5_000), fc.boolean(), async (items, chunkSize, zstd) => {
       const options = { chunkSize, acceptedCompressionAlgorithms: zstd ? [ZSTD] : [] }
       const chunks = (await Promise.all(items.map(one => collect(chunksOf(one, options))))).flat()
       const back = await collect(itemsOf(stream(...chunks), 200_000))

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { poolFilterOf } from '../../gossip/pool-filter.ts'
 import { type Method, methods, topics } from '../../port/stack.ts'
@@ -100,8 +100,8 @@ describe('methods of the port', () => {
     expect(requestOf(question, () => 0)).toEqual({ method: 'peers', bytes: new Uint8Array(0) })
   })
 
-  test('each has its message, which carries any request unchanged', () => {
-    fc.assert(
+  test('each has its message, which carries any request unchanged', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...methods), fc.uint8Array({ minLength: 1, maxLength: 300 }), (method, bytes) => {
         const question = questionOf(3, method, bytes)
         expect(question.type).toBe(types[method])

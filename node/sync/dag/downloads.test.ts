@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Rng } from '../../../foundation/math/random.ts'
 import {
@@ -165,9 +165,9 @@ describe('downloads', () => {
   })
 })
 
-test('every item finishes within the bounds, whatever the sources and the chain do', () => {
+test('every item finishes within the bounds, whatever the sources and the chain do', async () => {
   const outcomes = fc.constantFrom('good', 'good', 'good', 'fails', 'lies', 'invalid', 'later', 'wrong-body', 'gone')
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 60 }),
       fc.array(outcomes, { minLength: 1, maxLength: 80 }),

@@ -1,5 +1,6 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { endless } from '../../../test/fixtures/endless.ts'
 import { MAX_ANCESTORS, streamAncestorBlockSummaries } from './ancestors.ts'
 import type { BlockSummary } from './summary.ts'
 import { MAX_SUMMARIES, REQUEST_DEPTH, SyncDag, type SyncDagEffect } from './sync-dag.ts'
@@ -14,7 +15,7 @@ const collect = async (stream: AsyncIterable<BlockSummary>) => {
 
 /** Blocks at each height build on one to three of the height before. */
 const randomDag = fc
-  .tuple(fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 30 }), fc.infiniteStream(fc.nat(1_000)))
+  .tuple(fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 30 }), endless(fc.nat(1_000)))
   .map(([widths, draws]) => {
     const blocks = [block('genesis', 0)]
     let below = ['genesis']
@@ -171,7 +172,7 @@ describe('SyncDAG', () => {
 
   test('any DAG connects, parents before children, without what we have', async () => {
     await fc.assert(
-      fc.asyncProperty(randomDag, fc.nat(29), async (blocks, cut) => {
+      fc.property(randomDag, fc.nat(29), async (blocks, cut) => {
         const have = new Set(blocks.filter(({ height }) => height <= cut).map(({ hash }) => hash))
         const top = Math.max(...blocks.map(({ height }) => height))
         const tips = blocks.filter(({ height }) => height === top).map(({ hash }) => hash)

@@ -1,5 +1,6 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { endless } from '../../../test/fixtures/endless.ts'
 import { certify, ed25519Network, hashNetwork, nextBlock } from '../../../test/fixtures/node/chain.ts'
 import { Chain, DecodeError, encodeCertificate, encodeHeaders, type SignedHeader } from '../../chain/index.ts'
 import { accountsOf, stateRoot } from '../../chain/state/accounts.ts'
@@ -28,7 +29,7 @@ function answerTo(part: SnapshotPart): Uint8Array {
 }
 
 test('refuses every part with a changed bit, and gives the state and work of the checkpoint from the true ones', async () => {
-  const property = fc.asyncProperty(fc.infiniteStream(fc.noBias(fc.nat())), async numbers => {
+  const property = fc.property(endless(fc.noBias(fc.nat())), async numbers => {
     const draw = (below: number): number => numbers.next().value % below
     const assembly = newAssembly()
     const wanted: SnapshotPart[] = [{ kind: 'checkpoint' }]

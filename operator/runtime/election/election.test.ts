@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { seededRng } from '../../../foundation/math/random.ts'
 import {
@@ -81,8 +81,8 @@ describe('an election', () => {
 
   // Simulates candidates with different clocks, slow and lost requests and answers, and processes that pause. The lease is
   // a register with compare-and-swap, as on the API server.
-  test('never lets two processes write at the same moment', { tags: 'gate' }, () => {
-    fc.assert(
+  test('never lets two processes write at the same moment', { tags: 'gate' }, async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.integer({ min: 2, max: 4 }), (seed, count) => {
         const rng = seededRng(seed)
         const run = simulate(rng, count, 300_000)

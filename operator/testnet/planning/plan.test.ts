@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { FakeCluster, settings } from '../../../test/fixtures/operator/cluster.ts'
 import type { KubeObject } from '../../runtime/resource.ts'
@@ -402,8 +402,8 @@ describe('after any changes and interruptions of the operator', () => {
   test('the end state is the same as without them, and the next plan is empty', {
     tags: 'gate',
     timeout: 600_000,
-  }, () => {
-    fc.assert(
+  }, async () => {
+    await fc.assert(
       fc.property(fc.array(change, { minLength: 1, maxLength: 2 }), changes => {
         const cluster = new FakeCluster(spec(miners()))
         cluster.tick()

@@ -1,11 +1,11 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { composeLinks, type Link, openLink } from '../../../api/control/link.ts'
 import { active, rowOf } from '../../../test/fixtures/chaos/agent-rows.ts'
 import { partsOf } from '../parts.ts'
 import { needsShaping, steer } from './steering.ts'
 
-test('at any time an address is in the class for exactly the parts that have not ended', () => {
+test('at any time an address is in the class for exactly the parts that have not ended', async () => {
   const hosts = ['10.0.0.1', '10.0.0.2', 'fd00::1']
   const links: fc.Arbitrary<Partial<Link>> = fc.record(
     {
@@ -22,7 +22,7 @@ test('at any time an address is in the class for exactly the parts that have not
   // Reordering needs a delay; rows without one are refused.
   const link = links.map(({ reordering, ...rest }) => (rest.delayMs && reordering ? { ...rest, reordering } : rest))
   const row = fc.record({ link, end: fc.integer({ min: 1, max: 6 }), hosts: fc.subarray(hosts, { minLength: 1 }) })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(row, { maxLength: 6 }), rows => {
       const parts = partsOf(rows.map(({ link, end, hosts }, i) => active(rowOf(`r${i}`, 'out', link, ...hosts), end)))
       const classes = steer(parts)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { seededRng } from '../../../../foundation/math/random.ts'
 import { directions, drops, type Grudge } from '../../../model/network/grudge.ts'
@@ -39,23 +39,26 @@ const count = fc.integer({ min: 4, max: 40 })
 const seed = fc.string()
 
 describe('every shape', () => {
-  test.each(shapes)('%s in both directions is symmetric, cuts no node from itself and derives from the seed', name => {
-    fc.assert(
-      fc.property(count, seed, (n, s) => {
-        const grudge = cut(name, n, s)
-        expect(names(nodesOf(n)).filter(a => drops(grudge, a, a))).toEqual([])
-        expect(pairsOf(n).filter(([a, b]) => drops(grudge, a, b) !== drops(grudge, b, a))).toEqual([])
-        expect(cut(name, n, s)).toEqual(grudge)
-        expect([...grudge.values()].some(set => set.size > 0)).toBe(true)
-      }),
-      { numRuns: 30 },
-    )
-  })
+  test.each(shapes)(
+    '%s in both directions is symmetric, cuts no node from itself and derives from the seed',
+    async name => {
+      await fc.assert(
+        fc.property(count, seed, (n, s) => {
+          const grudge = cut(name, n, s)
+          expect(names(nodesOf(n)).filter(a => drops(grudge, a, a))).toEqual([])
+          expect(pairsOf(n).filter(([a, b]) => drops(grudge, a, b) !== drops(grudge, b, a))).toEqual([])
+          expect(cut(name, n, s)).toEqual(grudge)
+          expect([...grudge.values()].some(set => set.size > 0)).toBe(true)
+        }),
+        { numRuns: 30 },
+      )
+    },
+  )
 
   test.each(['halves', 'random-halves', 'isolate', 'minority-third', 'groups'] as const)(
     '%s: in and out are the two one-way parts of both',
-    name => {
-      fc.assert(
+    async name => {
+      await fc.assert(
         fc.property(count, seed, (n, s) => {
           const [both, inward, outward] = directions.map(direction => cut(name, n, s, direction))
           const wrong = pairsOf(n).filter(([a, b]) => {
@@ -71,8 +74,8 @@ describe('every shape', () => {
   )
 })
 
-test('halves differ by at most one node and divide each group as evenly', () => {
-  fc.assert(
+test('halves differ by at most one node and divide each group as evenly', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 99 }), seed, (n, s) => {
       const all = names(nodesOf(n))
       for (const [left, right] of [halves(all), randomHalves(all, seededRng(s))]) {
@@ -87,8 +90,8 @@ test('halves differ by at most one node and divide each group as evenly', () => 
   ])
 })
 
-test('bridge: one node hears all nodes, the others only their half and the bridge', () => {
-  fc.assert(
+test('bridge: one node hears all nodes, the others only their half and the bridge', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 3, max: 40 }), seed, (n, s) => {
       const grudge = cut('bridge', n, s)
       const heard = new Map(names(nodesOf(n)).map(name => [name, heardBy(grudge, name, n).length]))
@@ -100,8 +103,8 @@ test('bridge: one node hears all nodes, the others only their half and the bridg
   )
 })
 
-test('majorities-ring: each node hears a majority, no two the same, and some links are cut', () => {
-  fc.assert(
+test('majorities-ring: each node hears a majority, no two the same, and some links are cut', async () => {
+  await fc.assert(
     fc.property(count, seed, (n, s) => {
       const grudge = cut('majorities-ring', n, s)
       const majorities = names(nodesOf(n)).map(name => heardBy(grudge, name, n))

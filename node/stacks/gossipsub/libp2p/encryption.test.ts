@@ -1,13 +1,13 @@
 import { pureJsCrypto } from '@libp2p/noise'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { noisePrimitives } from './encryption.ts'
 
 const bytes = (length: number) => fc.uint8Array({ minLength: length, maxLength: length })
 const hex = (value: { subarray(): Uint8Array }): string => Buffer.from(value.subarray()).toString('hex')
 
-test('gives the same results as the primitives of the library', () => {
-  fc.assert(
+test('gives the same results as the primitives of the library', async () => {
+  await fc.assert(
     fc.property(bytes(32), bytes(12), fc.uint8Array(), fc.uint8Array(), (key, nonce, text, associated) => {
       const other = noisePrimitives.generateX25519KeyPair().publicKey
       const sealed = pureJsCrypto.chaCha20Poly1305Encrypt(text, nonce, associated, key)
