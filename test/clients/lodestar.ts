@@ -46,8 +46,9 @@ async function install(folder: string): Promise<void> {
     await mkdir(join(partial, 'bin'), { recursive: true })
     await writeFile(join(partial, 'package.json'), JSON.stringify({ private: true, dependencies }))
     await run`npm install --prefix . --before=${DEPENDENCIES_BEFORE} --ignore-scripts --no-audit --no-fund`
-    const nodeFolder = join(partial, 'node_modules', node.name)
-    await run`${nodeFolder}/bin/node node_modules/.bin/node-gyp rebuild --directory node_modules/snappy --nodedir ${nodeFolder}`
+    // The node-gyp among Lodestar's dependencies imports distutils, which Python no longer has. So this uses npm's own.
+    const rebuild = `node "$npm_config_node_gyp" rebuild --directory node_modules/snappy --nodedir "$PWD/node_modules/${node.name}"`
+    await run`npm exec --call ${rebuild}`
     await writeFile(join(partial, 'bin', 'lodestar'), launcher, { mode: 0o755 })
     await rename(partial, folder)
   } finally {
