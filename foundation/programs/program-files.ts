@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { machine } from 'node:os'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 
 /**
  * Tells whether a library is glibc's dynamic loader. We start it by its path, because the kernel would look for it in
@@ -20,6 +20,17 @@ export function linkedLibraries(program: string): string[] {
 }
 
 /**
+ * Returns a map from the path of each library in an image to its path on this machine. This machine may find a library
+ * through /etc/ld.so.cache, which the image lacks. So the libraries go beside the C library, where the loader always
+ * looks.
+ */
+export function placeLibraries(libraries: readonly string[]): Map<string, string> {
+  const libc = libraries.find(library => basename(library).startsWith('libc.so'))
+  const place = (library: string) => (libc && !isLoader(library) ? join(dirname(libc), basename(library)) : library)
+  return new Map(libraries.map(library => [place(library), library]))
+}
+
+/**
  * Returns the files that an image needs to apply link rules: the programs, their libraries, and tc's tables of delay
  * distributions. The map leads from the path in the image to the path on this machine. Returns undefined if one of the
  * programs is not installed.
@@ -31,7 +42,7 @@ export function kernelToolFiles(): Map<string, string> | undefined {
     const program = ['/usr/sbin', '/sbin', '/usr/bin', '/bin'].map(path => join(path, name)).find(existsSync)
     if (program === undefined) return undefined
     files.set(`/usr/sbin/${name}`, program)
-    for (const library of linkedLibraries(program)) files.set(library, library)
+    for (const [path, from] of placeLibraries(linkedLibraries(program))) files.set(path, from)
   }
   return files
 }

@@ -9,7 +9,7 @@ import { parse } from 'yaml'
 import { TOOLS_FOLDER } from '../../api/cluster/pod-layout.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { NATIVE_PROGRAM } from '../../foundation/programs/native-program.ts'
-import { isLoader, kernelToolFiles, linkedLibraries } from '../../foundation/programs/program-files.ts'
+import { isLoader, kernelToolFiles, linkedLibraries, placeLibraries } from '../../foundation/programs/program-files.ts'
 import { required } from '../../foundation/required.ts'
 import { LocalError } from '../errors.ts'
 import { nativeTracer } from '../start/program.ts'
@@ -45,7 +45,7 @@ function runtimeFiles({ architecture }: Engine): ContainerFile[] | string {
   if ('problem' in tracer) return 'this installation has no tracer'
   const tools = kernelToolFiles()
   if (!tools) return 'this machine lacks one of the packages nftables, iproute2 and util-linux'
-  const system = new Map([...libraries.map(path => [path, path] as const), ...tools])
+  const system = new Map([...placeLibraries(libraries), ...tools])
   return [
     ...['/opt', TOOLS_FOLDER, `${TOOLS_FOLDER}/lib`].map(path => ({ path })),
     ...system.entries().map(([path, from]) => copyOf(from, path)),

@@ -7,7 +7,7 @@ import { $ } from 'zx'
 import { clients } from '../../clients/families/presets.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { goProgram } from '../../foundation/programs/go-tool.ts'
-import { linkedLibraries } from '../../foundation/programs/program-files.ts'
+import { linkedLibraries, placeLibraries } from '../../foundation/programs/program-files.ts'
 import type { Engine } from '../../local/containers/engine.ts'
 import { findImage, followImageJob } from '../../local/containers/pull.ts'
 import { debianClient } from '../clients/debian.ts'
@@ -58,7 +58,7 @@ export async function makeImage({ docker }: Engine, name: string, recipe: ImageR
   const ofBase = base === 'debian' ? { bash: '/bin/bash', setpriv: '/usr/bin/setpriv' } : undefined
   for (const [program, from] of Object.entries({ ...ofBase, ...programs })) {
     copy(from, `usr/bin/${program}`)
-    for (const library of base === 'debian' ? linkedLibraries(from) : []) copy(library)
+    for (const [path, library] of placeLibraries(base === 'debian' ? linkedLibraries(from) : [])) copy(library, path)
   }
   for (const [path, from] of Object.entries(files)) copy(from, path)
   for (const [path, text] of Object.entries(scripts)) writeFileSync(place(path), text, { mode: 0o755 })
