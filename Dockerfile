@@ -70,7 +70,6 @@ LABEL org.opencontainers.image.title="trellis-agent" \
 
 FROM ${BASE} AS cli-bom
 COPY --from=package /bom.cdx.json /package/
-COPY --from=package /native/third-party.json /package/native/
 COPY tools/notices/command-image.ts tools/notices/system.ts tools/notices/text.ts /notices/
 RUN /usr/local/bin/node /notices/command-image.ts /package > /bom.cdx.json
 

@@ -38,13 +38,37 @@ outputs:
 runs:
   using: composite
   steps:
+    - name: Check the job's Node
+      id: job
+      shell: bash
+      run: |
+        echo "path=$PATH" >> "$GITHUB_OUTPUT"
+        version=$(node --version 2>/dev/null) || version=v0
+        major=${version#v}
+        [ "${major%%.*}" -ge 26 ] || echo 'lacks-node=true' >> "$GITHUB_OUTPUT"
+    - name: Get Node 26
+      if: steps.job.outputs.lacks-node == 'true'
+      uses: actions/setup-node@v5
+      with:
+        node-version: 26
+        package-manager-cache: false
+    # setup-node puts its Node first in PATH. The job's own PATH goes before it again, so that the clients and the later
+    # steps keep their Node.
+    - name: Use that Node only for Trellis
+      id: node
+      shell: bash
+      env:
+        JOB_PATH: ${{ steps.job.outputs.path }}
+      run: |
+        echo "TRELLIS_NODEJS=$(command -v node)" >> "$GITHUB_ENV"
+        [ "$PATH" = "$JOB_PATH" ] || echo "$JOB_PATH" >> "$GITHUB_PATH"
     - name: Install Trellis
       shell: bash
       working-directory: ${{ github.action_path }}
       env:
         npm_config_prefix: ${{ runner.temp }}/trellis-cli
       run: |
-        [ -e "$npm_config_prefix/bin/trellis" ] || npm run install-cli
+        [ -e "$npm_config_prefix/bin/trellis" ] || PATH="$(dirname "$TRELLIS_NODEJS"):$PATH" npm run install-cli
         echo "$npm_config_prefix/bin" >> "$GITHUB_PATH"
     # Ubuntu 24.04 forbids user namespaces. GitHub discards its machines after the job; a self-hosted one is not ours to change.
     - name: Allow real packets
@@ -63,7 +87,7 @@ runs:
         INPUT_SEARCH: ${{ inputs.search }}
         INPUT_MERGE: ${{ inputs.merge }}
         INPUT_OPTIONS: ${{ inputs.options }}
-      run: exec "$GITHUB_ACTION_PATH/node_modules/.bin/node" "$GITHUB_ACTION_PATH/tools/action/main.ts"
+      run: exec "$TRELLIS_NODEJS" "$GITHUB_ACTION_PATH/tools/action/main.ts"
     - name: Upload the results
       if: ${{ !cancelled() && steps.run.outputs.junit != '' }}
       uses: actions/upload-artifact@v4

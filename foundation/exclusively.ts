@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs'
 import { mkdir, rename, rm, rmdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { tryLock } from './try-lock.mjs'
+import { tryLock } from './try-lock.ts'
 
 const POLL_EVERY_MS = 200
 

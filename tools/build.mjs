@@ -6,10 +6,10 @@ import { build } from 'esbuild'
 import { computeBuildId, fingerprintInputs, fingerprintOutputs } from './build-stamp.ts'
 import { bundleSources, entryPointsOf, nativePackageNames, WEBRTC_PACKAGE } from './bundles.ts'
 import { inlineDemangler } from './inline-demangler.ts'
-import { missingInDemo } from './install-plan.mjs'
+import { missingInDemo } from './install-plan.ts'
 import { takeInventory } from './notices/bundled.ts'
 import { INVENTORY_FILE } from './notices/text.ts'
-import { printProgress } from './progress-lines.mjs'
+import { printProgress } from './progress-lines.ts'
 import { stubs } from './stubs.ts'
 import { NATIVE_ZEBRA, ZEBRA_FOLDER } from './zebra-sources.ts'
 
@@ -116,7 +116,7 @@ const options = {
   outdir: OUT_FOLDER,
   bundle: true,
   platform: 'node',
-  target: 'node24',
+  target: 'node26',
   format: 'esm',
   // V8 keeps the source in memory, so it is minified. Names are kept and lines stay short, so that a stack trace can be
   // read.
@@ -275,10 +275,9 @@ await bundle({
 // bin/trellis takes the modification time of trellis.js as the time of the build, so the programs that the command
 // starts are bundled before it.
 await bundleCommand('trellis-host')
-// These bundles run on the user's own Node. They are not minified, because people read the library in their debugger.
+// These bundles are not minified, because people read the library in their debugger.
 await bundle({
-  entryPoints: entryPointsOf('trellis-library', 'trellis-vitest', 'trellis-runtime'),
-  target: 'node20',
+  entryPoints: entryPointsOf('trellis-library', 'trellis-vitest'),
   minifyWhitespace: false,
   minifySyntax: false,
   lineLimit: 0,

@@ -30,7 +30,6 @@ export const bundleSources = {
   'dial-agent': ['local/containers/agent/dialer.ts'],
   sim: ['sim/main.ts', 'sim/stubs'],
   trellis: ['cli/main.ts'],
-  'trellis-runtime': ['cli/print-runtime.ts'],
   'trellis-host': ['sdk/host/main.ts'],
   'trellis-library': ['sdk/library/index.ts'],
   'trellis-vitest': ['sdk/library/vitest.ts'],

@@ -17,7 +17,6 @@ import { type Descriptor, imageArchitecture, writeArchive } from './images/image
 import { baseKey, imageBase } from './images/image-base.ts'
 import { INVENTORY_FILE } from './notices/text.ts'
 import { writeCachedPackage } from './package.ts'
-import { stageFiles } from './staging.ts'
 
 const root = join(import.meta.dirname, '..')
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
@@ -95,7 +94,6 @@ export async function buildCommandImage(options: ImageOptions = {}): Promise<Bui
   const unpacked = join(work.path, 'package')
   await writeCachedPackage(archive)
   await $({ quiet: true, cwd: work.path })`umask 022 && tar -xzf ${archive}`
-  stageFiles(unpacked, [nativeBuild(options.arch), 'native/third-party.json'])
   return await buildTarget('cli', [archive, 'tools/notices/command-image.ts'], options, [
     '--build-context',
     `package=${unpacked}`,

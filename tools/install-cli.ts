@@ -2,13 +2,12 @@
 // (docs/start/install.md).
 import { accessSync, constants, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
-import { delimiter, dirname, join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
 import { $, ProcessOutput } from 'zx'
 import { findInPath, shellLine } from '../sdk/shell-line.ts'
 import { writePackage } from './package.ts'
-import { ownPlatforms, platformArchive, writePlatformPackage } from './platform-package.ts'
-import { printProgress } from './progress-lines.mjs'
+import { printProgress } from './progress-lines.ts'
 
 const root = join(import.meta.dirname, '..')
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
@@ -17,15 +16,7 @@ const QUIET = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline'
 /** npm would damage the node_modules of a project that has one of these files. */
 const otherManagers = { 'pnpm-lock.yaml': 'pnpm', 'yarn.lock': 'yarn', 'bun.lock': 'bun' }
 
-/**
- * `npm run` puts the clone's Node first in PATH. This PATH leaves it out, so that npm and the installed command run as
- * they will in the user's shell.
- */
-const PATH = (process.env.PATH ?? '')
-  .split(delimiter)
-  .filter(folder => folder !== join(root, 'node_modules/.bin'))
-  .join(delimiter)
-const run = $({ env: { ...process.env, PATH }, quiet: true, stdio: ['ignore', 'pipe', 'pipe'] })
+const run = $({ quiet: true, stdio: ['ignore', 'pipe', 'pipe'] })
 
 let step = ''
 function begin(next: string): void {
@@ -44,11 +35,12 @@ function isWritable(folder: string): boolean {
   }
 }
 
-/** Writes the package of Trellis and the package for this platform into the folder, and returns their paths. */
-async function writeArchives(folder: string, namesClone: boolean): Promise<string[]> {
+/** Writes the package into the folder, and returns its path. */
+async function writeArchive(folder: string, namesClone: boolean): Promise<string> {
   begin('building the package')
-  await writePackage(join(folder, ARCHIVE), { namesClone })
-  return [join(folder, ARCHIVE), ...(await Promise.all(ownPlatforms.map(each => writePlatformPackage(each, folder))))]
+  const archive = join(folder, ARCHIVE)
+  await writePackage(archive, { namesClone })
+  return archive
 }
 
 async function tryCommand(command: string): Promise<void> {
@@ -63,9 +55,9 @@ async function installForUser(): Promise<string> {
   const prefix = isOwn ? global : join(homedir(), '.local')
   const folder = mkdtempSync(join(tmpdir(), 'trellis-install-'))
   try {
-    const archives = await writeArchives(folder, true)
+    const archive = await writeArchive(folder, true)
     begin(`installing it in ${prefix}`)
-    await run`npm install --global --prefix ${prefix} --ignore-scripts ${QUIET} ${archives}`
+    await run`npm install --global --prefix ${prefix} --ignore-scripts ${QUIET} ${archive}`
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
@@ -77,27 +69,26 @@ async function installForUser(): Promise<string> {
 `
   return [
     `Installed Trellis ${version} as ${command}.`,
-    ...(findInPath('trellis', { PATH }) === command ? [] : [path]),
+    ...(findInPath('trellis', process.env) === command ? [] : [path]),
     'Next: `trellis demo`, or `trellis check` to see what this machine can do.',
-    `To remove it: ${shellLine('npm', 'uninstall', '--global', '--prefix', prefix, 'trellis', ...ownPlatforms.map(each => `trellis-${each}`))}`,
+    `To remove it: ${shellLine('npm', 'uninstall', '--global', '--prefix', prefix, 'trellis')}`,
   ].join('\n')
 }
 
-/** Adds the package to a project. The archives stay there, because its package.json names them. Returns what to tell the user. */
+/**
+ * Adds the package to a project. The archive stays there, because its package.json names it. Returns what to tell the
+ * user.
+ */
 async function installInProject(project: string): Promise<string> {
   if (project === root) throw new Error('--project names the clone itself; name the folder of your own project')
   mkdirSync(project, { recursive: true })
-  await writeArchives(project, false)
-  const optional = ownPlatforms.map(each => `./${platformArchive(each)}`)
+  await writeArchive(project, false)
   const [, manager] = Object.entries(otherManagers).find(([file]) => existsSync(join(project, file))) ?? []
-  if (manager)
-    return `The project uses ${manager}. In ${project}, run: ${manager} add -D ./${ARCHIVE}${optional.map(file => ` && ${manager} add ${manager === 'pnpm' ? '--save-optional' : '--optional'} ${file}`)}`
+  if (manager) return `The project uses ${manager}. In ${project}, run: ${manager} add -D ./${ARCHIVE}`
   begin(`installing it in ${project}`)
   await run({ cwd: project })`npm install --prefix ${project} --save-dev ${QUIET} ./${ARCHIVE}`
-  // The platform's package is optional, so that the project still installs on other platforms.
-  await run({ cwd: project })`npm install --prefix ${project} --save-optional ${QUIET} ${optional}`
   await tryCommand(join(project, 'node_modules/.bin/trellis'))
-  return `Installed Trellis ${version} in ${project}. Keep the files trellis-*.tgz there, because package.json names them.
+  return `Installed Trellis ${version} in ${project}. Keep the file ${ARCHIVE} there, because package.json names it.
 Next, in that folder: \`npx trellis demo\`, or \`import { start } from 'trellis'\`.`
 }
 

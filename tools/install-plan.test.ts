@@ -1,15 +1,5 @@
-import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { nodePackageFor, withArchives } from './install-plan.mjs'
-
-test('each optional dependency is the Node of one platform', () => {
-  const lock = JSON.parse(readFileSync('package-lock.json', 'utf8'))
-  const nameFor = (platform: string, arch: string) => nodePackageFor(lock, { platform, arch })?.name
-  expect([nameFor('darwin', 'arm64'), nameFor('linux', 'arm64'), nameFor('linux', 'x64')]).toEqual(
-    Object.keys(lock.packages[''].optionalDependencies),
-  )
-  expect(nameFor('darwin', 'x64')).toBeUndefined()
-})
+import { withArchives } from './install-plan.ts'
 
 test.each([
   ['node_modules/a', {}, 'a/-/a-1.0.0.tgz'],

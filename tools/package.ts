@@ -16,6 +16,8 @@ import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { $ } from 'zx'
 import { CLONE_FILE } from '../foundation/package-folder.ts'
+import { nativeBuild } from '../foundation/programs/native-program.ts'
+import ofTracer from '../native/third-party.json' with { type: 'json' }
 import { fingerprint, fingerprintInputs, fingerprintOutputs } from './build-stamp.ts'
 import { nativePackageNames, programOfFile, WEBRTC_PACKAGE } from './bundles.ts'
 import { findWithDependencies } from './notices/bundled.ts'
@@ -32,7 +34,6 @@ interface Manifest {
   readonly scripts: object
   readonly dependencies: Readonly<Record<string, string>>
   readonly devDependencies: object
-  readonly optionalDependencies: object
   readonly overrides: object
 }
 
@@ -40,6 +41,8 @@ interface Manifest {
 const packageFiles = [
   'bin/trellis',
   'native/README.md',
+  nativeBuild('x64'),
+  nativeBuild('arm64'),
   'clients/presets/*.yaml',
   'examples',
   'charts',
@@ -101,7 +104,7 @@ async function stagePackage(folder: string, manifest: Manifest): Promise<void> {
   const programs = Object.keys(inventory.programs).filter(program => !onlyInImages.includes(program))
   const bundles = readdirSync(join(root, 'dist')).filter(file => programs.includes(programOfFile(file)))
   mkdirSync(folder, { recursive: true })
-  const components = listComponents(inventory, [...programs, ...nativePackageNames])
+  const components = [...listComponents(inventory, [...programs, ...nativePackageNames]), ...ofTracer.components]
   writeFileSync(join(folder, NOTICES_FILE), formatNotices('The package trellis', components))
   const subject = { type: 'application', name: 'trellis', version: manifest.version } as const
   writeFileSync(join(folder, BOM_FILE), formatBom(subject, components))
@@ -117,17 +120,18 @@ async function stagePackage(folder: string, manifest: Manifest): Promise<void> {
   await run`${join(root, 'node_modules/.bin/tsc')} -p sdk/library ${options}`
 }
 
-/** Returns the package.json of the release. Publishing adds the packages of the platforms, once they have names that are ours. */
+/** Returns the package.json of the release. */
 function releasedManifest(manifest: Manifest): object {
   const { private: _private, scripts: _scripts, overrides: _overrides, ...published } = manifest
-  // The optional dependencies are Node, which npm would link as the `node` of the user's scripts.
-  const { devDependencies: _development, optionalDependencies: _node, dependencies, ...rest } = published
+  const { devDependencies: _development, dependencies, ...rest } = published
   return {
     ...rest,
     dependencies: Object.fromEntries(unbundled.map(name => [name, dependencies[name]])),
     bundleDependencies: unbundled,
+    // Yarn would otherwise keep the package in a zip file, from which the tracer cannot be started.
+    preferUnplugged: true,
     // npm installs optional dependencies, but not optional peers.
-    peerDependencies: { [WEBRTC_PACKAGE]: dependencies[WEBRTC_PACKAGE], vitest: '>=4' },
+    peerDependencies: { [WEBRTC_PACKAGE]: dependencies[WEBRTC_PACKAGE], vitest: '>=5' },
     peerDependenciesMeta: { [WEBRTC_PACKAGE]: { optional: true }, vitest: { optional: true } },
   }
 }

@@ -19,8 +19,7 @@ import { architecture, readImageFile } from './images/image-archive.ts'
 import { buildCommandImage, buildImages } from './images.ts'
 import { BOM_FILE } from './notices/text.ts'
 import { writePackage } from './package.ts'
-import { platforms as allPlatforms, writePlatformPackage } from './platform-package.ts'
-import { printProgress } from './progress-lines.mjs'
+import { printProgress } from './progress-lines.ts'
 import { packFolder, stageFiles } from './staging.ts'
 
 const root = join(import.meta.dirname, '..')
@@ -44,20 +43,15 @@ interface ReleaseParts {
    * architectures.
    */
   readonly packages?: boolean
-  /** These platforms get a package of their own if `packages` is true. The default is all platforms. */
-  readonly platforms?: readonly string[]
   /** This commit is written into a label of the images. */
   readonly revision?: string
 }
 
 /** Replaces `folder` with the files of a release. */
-export async function writeRelease(
-  folder: string,
-  { images, packages = true, platforms = allPlatforms, revision }: ReleaseParts,
-): Promise<void> {
+export async function writeRelease(folder: string, { images, packages = true, revision }: ReleaseParts): Promise<void> {
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
-  if (packages) await writePackages(folder, platforms)
+  if (packages) await writePackages(folder)
   if (images) await copyImages(folder, revision)
   writeChecksums(folder)
 }
@@ -69,8 +63,7 @@ export function writeChecksums(folder: string): void {
   writeFileSync(join(folder, CHECKSUM_FILE), sums.join(''))
 }
 
-async function writePackages(folder: string, platforms: readonly string[]): Promise<void> {
-  for (const platform of platforms) await writePlatformPackage(platform, folder)
+async function writePackages(folder: string): Promise<void> {
   const file = join(folder, releaseFiles.package)
   await writePackage(file)
   writeFileSync(releaseFiles.bomOf(file), (await run`tar -xzOf ${file} ${`package/${BOM_FILE}`}`).stdout)

@@ -1,10 +1,9 @@
-// Installs the locked dependencies into node_modules when they are missing or stale. Plain JavaScript without
-// dependencies: it runs on the machine's own Node (20 or newer), before anything is installed.
+// Installs the locked dependencies into node_modules when they are missing or stale. It is plain JavaScript, so that a
+// Node that is too old gets as far as the check of its version.
 // With --demo it installs only what the demo needs, and a later call without that option adds the rest.
 import { spawn, spawnSync } from 'node:child_process'
 import { createHash, randomUUID } from 'node:crypto'
 import {
-  chmodSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -13,23 +12,21 @@ import {
   readFileSync,
   renameSync,
   rmSync,
-  symlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { fileURLToPath } from 'node:url'
-import { tryLock } from '../foundation/try-lock.mjs'
-import { demoManifest, nodePackageFor, withArchives } from './install-plan.mjs'
-import { printProgress } from './progress-lines.mjs'
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '..')
-const major = Number(process.versions.node.split('.')[0])
-if (major < 20) {
-  console.error(`trellis: Node ${process.versions.node} is too old to install the dependencies; use Node 20 or newer`)
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  console.error(`✗ Trellis needs Node 26 or newer, but this is ${process.version}; install it from https://nodejs.org`)
   process.exit(3)
 }
+// These imports follow the check, because an older Node may be unable to load TypeScript.
+const { tryLock } = await import('../foundation/try-lock.ts')
+const { demoManifest, withArchives } = await import('./install-plan.ts')
+const { printProgress } = await import('./progress-lines.ts')
 
+const root = join(import.meta.dirname, '..')
 const modules = join(root, 'node_modules')
 // The demo must not remove the tools of development from a clone that has them.
 const isForDemo = process.argv.includes('--demo') && !existsSync(join(modules, 'vitest'))
@@ -49,26 +46,17 @@ const WORK = '.setup'
 const NPM_OPTIONS = ['--ignore-scripts', '--no-progress', '--loglevel=error']
 const shell = process.platform === 'win32'
 
-/**
- * Runs a program, and resolves with true if it succeeds. All its output goes to stderr, but `isQuiet` discards its
- * stdout.
- */
-async function run(cwd, program, args, isQuiet = false) {
-  const child = spawn(program, args, { cwd, shell, stdio: ['ignore', isQuiet ? 'ignore' : 2, 2] })
+/** Runs a program, and resolves with true if it succeeds. All its output goes to stderr. */
+async function run(cwd, program, args) {
+  const child = spawn(program, args, { cwd, shell, stdio: ['ignore', 2, 2] })
   child.on('error', error => console.error(error.message))
   return (await new Promise(resolve => child.on('close', resolve))) === 0
 }
 
-/** Creates a separate npm project in the folder, with this manifest and our .npmrc. */
-function prepare(folder, ownManifest) {
-  mkdirSync(folder)
-  writeFileSync(join(folder, 'package.json'), JSON.stringify(ownManifest))
-  if (existsSync(join(root, '.npmrc'))) cpSync(join(root, '.npmrc'), join(folder, '.npmrc'))
-}
-
-/** Installs all packages but Node in that folder. Resolves with true if npm succeeds. */
+/** Installs the packages in that folder, as a separate npm project. Resolves with true if npm succeeds. */
 async function installPackages(cwd) {
-  prepare(cwd, { ...(isForDemo ? demoManifest(manifest) : manifest), optionalDependencies: {} })
+  writeFileSync(join(cwd, 'package.json'), JSON.stringify(isForDemo ? demoManifest(manifest) : manifest))
+  if (existsSync(join(root, '.npmrc'))) cpSync(join(root, '.npmrc'), join(cwd, '.npmrc'))
   const install = lockText => {
     writeFileSync(join(cwd, 'package-lock.json'), lockText)
     // The build needs the development packages, which npm leaves out with NODE_ENV=production, as in some CI jobs.
@@ -79,33 +67,6 @@ async function installPackages(cwd) {
   // A private registry may keep its archives at other addresses, and a scope may have its own registry.
   console.error('trellis: trying again, and asking the registry for the address of each package ...')
   return await install(lock)
-}
-
-/**
- * Installs Node in that folder, if there is a package of it for this machine. Resolves with false if that fails. npm
- * only downloads the package, and tar unpacks it. npm would need twice the CPU time, and npm 10 deletes the link to
- * `node` when it skips the package of another platform.
- */
-async function installNode(cwd) {
-  prepare(cwd, {})
-  const bin = join(cwd, 'node_modules/.bin')
-  mkdirSync(bin, { recursive: true })
-  const node = nodePackageFor(JSON.parse(lock), process)
-  if (!node) return true
-  const { name, version, integrity } = node
-  if (!(await run(cwd, 'npm', ['pack', `${name}@${version}`, ...NPM_OPTIONS], true))) return false
-  const archive = join(cwd, `${name}-${version}.tgz`)
-  if (`sha512-${createHash('sha512').update(readFileSync(archive)).digest('base64')}` !== integrity) {
-    console.error(`trellis: the download of ${name} does not have the hash in package-lock.json`)
-    return false
-  }
-  const folder = join(cwd, 'node_modules', name)
-  mkdirSync(folder)
-  // The headers for addons are left out, because they are 2,800 files.
-  if (!(await run(folder, 'tar', ['-xozf', archive, '--strip-components=1', '--exclude=package/include']))) return false
-  chmodSync(join(folder, 'bin/node'), 0o755)
-  symlinkSync(`../${name}/bin/node`, join(bin, 'node'))
-  return true
 }
 
 /** Moves the contents of `source` into `target` by renaming, so that no file of `target` is missing at any moment. */
@@ -150,8 +111,7 @@ console.error(
 )
 // Each attempt has its own draft, because the npm process of an attempt that was killed may still be writing.
 const draft = mkdtempSync(join(work, 'draft-'))
-const folders = [join(draft, 'node'), join(draft, 'packages')]
-if ((await Promise.all([installNode(folders[0]), installPackages(folders[1])])).includes(false)) {
+if (!(await installPackages(draft))) {
   console.error('trellis: the installation failed; the messages above say why')
   process.exit(3)
 }
@@ -163,6 +123,6 @@ if (!hasDemo) {
   // The folder itself stays, because it may be a mounted volume.
   removeAll(modules, name => name !== WORK)
 }
-for (const folder of folders) moveInto(modules, join(folder, 'node_modules'))
+moveInto(modules, join(draft, 'node_modules'))
 writeFileSync(stamp, wanted)
 removeAll(work, name => name.startsWith('draft-'))

@@ -17,12 +17,12 @@ export function stageFiles(folder: string, patterns: readonly string[]): void {
   unlinkOmittedFiles(folder, root)
 }
 
-/** Packs `folder` as .tar.gz, without times, owners and the umask of the checkout. `level` is that of gzip. */
-export function packFolder(folder: string, file: string, level = 6): void {
+/** Packs `folder` as .tar.gz, without times, owners and the umask of the checkout. */
+export function packFolder(folder: string, file: string): void {
   const paths = readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter(entry => entry.isFile())
     .map(entry => relative(folder, join(entry.parentPath, entry.name)))
     .sort()
   for (const path of paths.map(name => join(folder, name))) chmodSync(path, statSync(path).mode & 0o100 ? 0o755 : 0o644)
-  createSync({ cwd: folder, file, gzip: { level }, portable: true, strict: true, mtime: new Date(0) }, paths)
+  createSync({ cwd: folder, file, gzip: true, portable: true, strict: true, mtime: new Date(0) }, paths)
 }

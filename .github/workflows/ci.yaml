@@ -29,7 +29,7 @@ jobs:
     # The tests need Debian, root, namespaces and cgroups. The cluster's containerd cannot keep its layers on the container's
     # overlay file system, so the cache is a volume.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --cgroupns=host
       volumes:
         - /cache
@@ -77,6 +77,10 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+          package-manager-cache: false
       - run: npm run demo
       - run: npm test
       - name: Test the tracer

@@ -51,7 +51,7 @@ jobs:
     timeout-minutes: 30
     # As root on Debian, the images are built as in the tests. Buildah needs the privileges to mount.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v5

@@ -1,5 +1,4 @@
-// Splits a record with many operations, because V8 cannot make a string of more than 512 MiB. The library imports this
-// file, so it must run on Node 20. Pure.
+// Splits a record with many operations, because V8 cannot make a string of more than 512 MiB. Pure.
 
 import type { EntryOf } from './entries.ts'
 import type { RunRecord } from './record.ts'

@@ -31,7 +31,7 @@ gate: false
 test:
   # -- Adds the test to the chart, with a service account that may start only this experiment.
   enabled: true
-  # -- The operator's image, or any other image with Node 22 or newer at /usr/local/bin/node. If it is empty, the chart
+  # -- The operator's image, or any other image with Node 26 or newer at /usr/local/bin/node. If it is empty, the chart
   # uses `trellis-operator` with its appVersion as the tag. `trellis install` loads that image into the cluster, unless
   # it pushes to a registry.
   image: ''

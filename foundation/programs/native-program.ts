@@ -2,10 +2,10 @@
 // binary.
 import { spawnSync } from 'node:child_process'
 import { join, resolve } from 'node:path'
-import { platformFolder, platformPackage } from '../package-folder.ts'
+import { packageFolder } from '../package-folder.ts'
 
 export const NATIVE_PROGRAM = 'trellis-native'
-/** The path of the build in the repository and in the platform's package. */
+/** The path of the build in the repository and in the npm package. */
 export const nativeBuild = (arch: string = process.arch): string => `native/linux-${arch}/${NATIVE_PROGRAM}`
 /** If a node runs without the tracer, this environment variable tells it why, and how the user can fix that. */
 export const NATIVE_PROBLEM_VARIABLE = 'TRELLIS_NATIVE_PROBLEM'
@@ -19,10 +19,10 @@ export type FoundTracer = { readonly program: string } | { readonly problem: str
 export function findNativeTracer(env: NodeJS.ProcessEnv = process.env): FoundTracer {
   if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch))
     return { problem: 'this fault needs Linux on x86-64 or arm64; run the testnet on such a machine, or in containers' }
-  const program = resolve(env.TRELLIS_NATIVE_PROGRAM || join(platformFolder(), nativeBuild()))
+  const program = resolve(env.TRELLIS_NATIVE_PROGRAM || join(packageFolder(), nativeBuild()))
   const why = whyNoTracer(program)
   if (why === undefined) return { program }
-  const fix = `install Trellis again with its package ${platformPackage()}, in a folder that may have programs`
+  const fix = 'install Trellis again, in a folder that may have programs'
   return { problem: `this fault needs the native tracer, which does not run here (${why}); ${fix}` }
 }
 

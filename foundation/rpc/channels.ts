@@ -1,4 +1,4 @@
-// The transports of connection.ts in Node. The library imports this file, so it must run on Node 20.
+// The transports of connection.ts in Node.
 
 import type { ChildProcess, SendHandle } from 'node:child_process'
 import { EventEmitter } from 'node:events'

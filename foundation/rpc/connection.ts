@@ -1,5 +1,5 @@
 // Typed calls in both directions between two of our processes or threads (ADR 2).
-// The library and the page import this file, so it must run on Node 20 and in browsers.
+// The page imports this file, so it must also run in browsers.
 import { createBirpc } from 'birpc'
 
 /** A message as birpc defines it: a request (`q`) with method and arguments, or a response (`s`). */

@@ -1,11 +1,9 @@
-// Starts and calls the *host*, a child process that does the library's work on the Node.js version that Trellis needs
-// (ADR 2). The host stops its testnet when the user's process ends, even if that is killed. The code in this folder
-// runs in the user's process, and so must work on Node 20.
+// Starts and calls the *host*, a child process that does the library's work (ADR 2). The host stops its testnet when
+// the user's process ends, even if that is killed.
 
 import { type ChildProcess, fork } from 'node:child_process'
 import type { Socket } from 'node:net'
-import { fileURLToPath } from 'node:url'
-import { findRuntime } from '../../foundation/node-runtime.ts'
+import { join } from 'node:path'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { TrellisError } from './error.ts'
 import type { HostCalls, HostRpc } from './protocol.ts'
@@ -13,6 +11,8 @@ import { recordChannel } from './record-channel.ts'
 
 /** If the host crashes, the error shows this much of the end of its stderr. */
 const MAX_STDERR_CHARS = 4_096
+/** package.json, bin/trellis, tools/setup.mjs and action.yml require the same version. */
+const MIN_NODE_MAJOR = 26
 
 export class HostProcess {
   readonly #child: ChildProcess
@@ -23,11 +23,11 @@ export class HostProcess {
   #closing: Promise<void> | undefined
 
   constructor() {
+    refuseOldNode()
     // The test runner's loaders and coverage settings must not reach the nodes.
     const env = { ...process.env, NODE_OPTIONS: '', NODE_V8_COVERAGE: '' }
     // The host gets its own session, so that it survives a signal to the tests' process group and can clean up.
     this.#child = fork(hostScript(), [], {
-      execPath: nodeProgram(),
       // As in bin/trellis, so that less time goes to collecting garbage while it loads.
       execArgv: ['--min-semi-space-size=16'],
       env,
@@ -105,14 +105,11 @@ export const withHost = <T>(work: (host: HostProcess) => Promise<T>): Promise<T>
   })
 
 const hostScript = (): string =>
-  fileURLToPath(
-    new URL(import.meta.url.endsWith('.ts') ? '../../dist/trellis-host.js' : 'trellis-host.js', import.meta.url),
-  )
+  join(import.meta.dirname, import.meta.filename.endsWith('.ts') ? '../../dist' : '.', 'trellis-host.js')
 
-function nodeProgram(): string {
-  try {
-    return findRuntime()
-  } catch (error) {
-    throw new TrellisError('refused', (error as Error).message)
-  }
+/** npm only warns about `engines`, and on an older Node the host would crash with an error that names no cause. */
+function refuseOldNode(): void {
+  if (Number.parseInt(process.versions.node, 10) >= MIN_NODE_MAJOR) return
+  const problem = `Trellis needs Node ${MIN_NODE_MAJOR} or newer, but this is ${process.version}`
+  throw new TrellisError('refused', `${problem}; install it from https://nodejs.org`)
 }

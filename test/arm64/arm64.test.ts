@@ -1,4 +1,4 @@
-// The packages for arm64 on a real arm64 kernel.
+// The package on a real arm64 kernel.
 // @module-tag full
 // @module-tag emulated
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -8,14 +8,14 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { $ } from 'zx'
 import { nativeBuild } from '../../foundation/programs/native-program.ts'
 import { canInstall } from '../../tools/debian-packages.ts'
+import { writePinnedNode } from '../../tools/images/pinned-node.ts'
 import { inlineDemangler } from '../../tools/inline-demangler.ts'
 import { crossCompiler } from '../../tools/native-compiler.ts'
 import { writeCachedPackage } from '../../tools/package.ts'
-import { writePlatformPackage } from '../../tools/platform-package.ts'
 import { temporaryRoot } from '../local/testnet-folder.ts'
 import { runOnArm } from './machine.ts'
 
-const PLATFORM = '/node_modules/trellis-linux-arm64'
+const PACKAGE = '/node_modules/trellis'
 if (!canInstall()) console.log('skipped: the virtual machine for arm64 needs root and apt')
 
 const { root: folder, remove } = temporaryRoot()
@@ -47,24 +47,18 @@ async function addTracerTests(): Promise<void> {
 
 describe.skipIf(!canInstall())('on arm64', () => {
   beforeAll(async () => {
-    const archives = {
-      '/node_modules/trellis': join(folder, 'trellis.tgz'),
-      [PLATFORM]: await writePlatformPackage('linux-arm64', folder),
-    }
-    await writeCachedPackage(archives['/node_modules/trellis'])
-    for (const [place, archive] of Object.entries(archives)) {
-      mkdirSync(join(root, place), { recursive: true })
-      await $`tar -xzf ${archive} -C ${join(root, place)} --strip-components=1`
-    }
-    mkdirSync(join(root, 'usr/local/bin'), { recursive: true })
-    for (const program of [`${PLATFORM}/bin/node`, '/node_modules/trellis/bin/trellis'])
-      await $`ln -s ${program} ${join(root, 'usr/local/bin')}`
+    const archive = join(folder, 'trellis.tgz')
+    await writeCachedPackage(archive)
+    mkdirSync(join(root, PACKAGE), { recursive: true })
+    await $`tar -xzf ${archive} -C ${join(root, PACKAGE)} --strip-components=1`
+    await writePinnedNode('arm64', join(root, 'usr/local'))
+    symlinkSync(`${PACKAGE}/bin/trellis`, join(root, 'usr/local/bin/trellis'))
   })
 
   test('the tracer passes its tests', async ({ signal }) => {
     await addTracerTests()
     const files = ['clock', 'failpoints', 'breakpoints', 'disk']
-    const script = `uname -m; TRELLIS_NATIVE_PROGRAM=${PLATFORM}/${nativeBuild('arm64')} node /test/arm64/guest-tests.mjs ${files.join(' ')}`
+    const script = `uname -m; TRELLIS_NATIVE_PROGRAM=${PACKAGE}/${nativeBuild('arm64')} node /test/arm64/guest-tests.mjs ${files.join(' ')}`
     const output = await runOnArm(root, script, signal)
     const lines = ['aarch64', ...files.map(file => `pass: ${file}`)]
     expect(output.split('\n'), output).toEqual(expect.arrayContaining(lines))

@@ -13,23 +13,21 @@ import { $ } from 'zx'
 const FILES = [
   '.npmrc',
   'tools/setup.mjs',
-  'foundation/try-lock.mjs',
-  'tools/install-plan.mjs',
-  'tools/progress-lines.mjs',
+  'foundation/try-lock.ts',
+  'tools/install-plan.ts',
+  'tools/progress-lines.ts',
 ]
 const version = '1.0.0'
 const manifest = {
   dependencies: { small: version, ink: version },
   devDependencies: { esbuild: version },
-  optionalDependencies: { 'node-elsewhere': version, 'node-here': version },
 }
 
 function pack(folder: string, name: string): Buffer {
   const cwd = join(folder, name)
   const file = join(folder, `${name}.tgz`)
-  mkdirSync(join(cwd, 'package/bin'), { recursive: true })
+  mkdirSync(join(cwd, 'package'), { recursive: true })
   writeFileSync(join(cwd, 'package/package.json'), JSON.stringify({ name, version }))
-  writeFileSync(join(cwd, 'package/bin/node'), `#!/bin/sh\necho ${name}\n`)
   createSync({ cwd, file, gzip: true }, ['package'])
   return readFileSync(file)
 }
@@ -41,18 +39,10 @@ test('installs what the demo needs, and then the rest once, also from archives a
   const names = Object.values(manifest).flatMap(group => Object.keys(group))
   const archives = new Map(names.map(name => [name, pack(folder.path, name)]))
   const integrityOf = (name: string) => `sha512-${hash('sha512', archives.get(name)!, 'base64')}`
-  const entryOf = (name: string) => ({
-    version,
-    integrity: integrityOf(name),
-    ...(name.startsWith('node-') && {
-      optional: true,
-      os: name === 'node-here' ? process.platform : 'aix',
-      cpu: process.arch,
-    }),
-  })
+  const entryOf = (name: string) => ({ version, integrity: integrityOf(name) })
   const packages = { '': manifest, ...Object.fromEntries(names.map(name => [`node_modules/${name}`, entryOf(name)])) }
   for (const file of FILES) cpSync(file, join(cwd, file))
-  writeFileSync(join(cwd, 'package.json'), JSON.stringify(manifest))
+  writeFileSync(join(cwd, 'package.json'), JSON.stringify({ type: 'module', ...manifest }))
   writeFileSync(join(cwd, 'package-lock.json'), JSON.stringify({ lockfileVersion: 3, packages }))
 
   const requests: string[] = []
@@ -76,10 +66,9 @@ test('installs what the demo needs, and then the rest once, also from archives a
   mkdirSync(join(modules, '.setup/lock'), { recursive: true })
   writeFileSync(join(modules, '.setup/lock', `${2 ** 30}lock`), '')
   expect(await setUp('--demo')).not.toContain('trying again')
-  expect(installed()).toEqual(['esbuild', 'node-here', 'small'])
-  // npm asks for no list of versions but that of Node, and so not for a newer npm either.
-  expect(new Set(requests)).toEqual(new Set(['/node-here', ...installed().map(addressOf)]))
-  expect(await run`node_modules/.bin/node`.text()).toBe('node-here\n')
+  expect(installed()).toEqual(['esbuild', 'small'])
+  // npm asks for no list of versions, and so not for a newer npm either.
+  expect(new Set(requests)).toEqual(new Set(installed().map(addressOf)))
 
   // A running demo reads from this folder.
   const inUse = join(modules, 'small/in-use')
@@ -87,16 +76,15 @@ test('installs what the demo needs, and then the rest once, also from archives a
   const printed = (await Promise.all([setUp(), setUp()])).join('')
   expect(printed.match(/installing the rest/g), printed).toHaveLength(1)
   expect(printed).toContain('trying again')
-  expect(installed()).toEqual(['esbuild', 'ink', 'node-here', 'small'])
+  expect(installed()).toEqual(['esbuild', 'ink', 'small'])
   expect(existsSync(inUse)).toBe(true)
-  expect(await run`node_modules/.bin/node`.text()).toBe('node-here\n')
 
-  // npm itself compares Node only with the hash that the registry reports.
-  const other = { ...entryOf('node-here'), integrity: integrityOf('small') }
+  // An installation that fails leaves the installed packages alone.
+  const other = { ...entryOf('esbuild'), integrity: `sha512-${hash('sha512', 'other', 'base64')}` }
   writeFileSync(
     join(cwd, 'package-lock.json'),
-    JSON.stringify({ lockfileVersion: 3, packages: { ...packages, 'node_modules/node-here': other } }),
+    JSON.stringify({ lockfileVersion: 3, packages: { ...packages, 'node_modules/esbuild': other } }),
   )
-  await expect(setUp('--demo')).rejects.toThrow('node-here does not have the hash')
+  await expect(setUp('--demo')).rejects.toThrow('EINTEGRITY')
   expect(existsSync(inUse)).toBe(true)
 })

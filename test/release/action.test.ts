@@ -1,8 +1,8 @@
-// Runs the step of the GitHub Action, with simulated testnets. install-cli.test.ts runs the command of the step before it.
+// Runs the steps of the GitHub Action, with simulated testnets. install-cli.test.ts runs the command that installs it.
 // @module-tag full
 // @module-tag untimed
-import { cpSync, existsSync, globSync, readFileSync } from 'node:fs'
-import { delimiter, join } from 'node:path'
+import { chmodSync, cpSync, existsSync, globSync, readFileSync } from 'node:fs'
+import { delimiter, dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { parse } from 'yaml'
 import { exampleOf } from '../guide-examples.ts'
@@ -11,7 +11,7 @@ import { temporaryRoot } from '../local/testnet-folder.ts'
 import { repository } from '../readme-commands.ts'
 import { readWorkflowSteps, runWorkflowStep } from '../support/workflow-steps.ts'
 
-const step = readWorkflowSteps('action.yml').find(({ id }) => id === 'run')!
+const stepOf = (name: string) => readWorkflowSteps('action.yml').find(({ id }) => id === name)!
 const action = parse(readFileSync(join(repository, 'action.yml'), 'utf8'))
 const testnet = 'testnet.yaml'
 const cheapTestnet = `apiVersion: trellis.dev/v1alpha1
@@ -41,13 +41,14 @@ async function runAction(inputs: Readonly<Record<string, string>>) {
   cli.file('strict.yaml', experimentWith('[{ figure: reorgDepth, during: recovery, atMost: 0 }]'))
   cli.file(testnet, cheapTestnet)
   cli.file('experiment.yaml', experimentWith('[{ figure: reorgDepth, during: recovery, atLeast: 100 }]'))
-  const { exitCode, stdout, stderr } = await runWorkflowStep(step, {
+  const { exitCode, stdout, stderr } = await runWorkflowStep(stepOf('run'), {
     cwd: cli.folder,
     values: Object.fromEntries(Object.entries(inputs).map(([name, value]) => [`inputs.${name}`, value])),
     env: {
       ...realNodes,
       PATH: [join(repository, 'bin'), process.env.PATH].join(delimiter),
       TRELLIS_HOME: cli.home,
+      TRELLIS_NODEJS: process.execPath,
       RUNNER_TEMP: cli.folder,
       GITHUB_ACTION_PATH: repository,
       GITHUB_STEP_SUMMARY: cli.file('summary.md', ''),
@@ -60,6 +61,30 @@ async function runAction(inputs: Readonly<Record<string, string>>) {
   const found = (pattern: string) => globSync(pattern, { cwd: outputs.folder })
   return { exitCode, log: stdout + stderr, outputs, summary: cli.read('summary.md'), found }
 }
+
+test.each([
+  ['v20.19.0', true],
+  ['v26.0.0', false],
+])('a job with Node %s keeps its PATH, and Trellis gets Node 26', async (version, lacksNode) => {
+  const cli = commandLine()
+  onTestFinished(cli.remove)
+  const jobNode = cli.file('node', `#!/bin/sh\necho ${version}\n`)
+  chmodSync(jobNode, 0o755)
+  const jobPath = [cli.folder, process.env.PATH].join(delimiter)
+  const files = Object.fromEntries(['OUTPUT', 'ENV', 'PATH'].map(name => [`GITHUB_${name}`, cli.file(name, '')]))
+  const runStep = (id: string, PATH: string) =>
+    runWorkflowStep(stepOf(id), {
+      cwd: cli.folder,
+      env: { ...files, PATH },
+      values: { 'steps.job.outputs.path': jobPath },
+    })
+  await runStep('job', jobPath)
+  expect(cli.read('OUTPUT')).toBe(`path=${jobPath}\n${lacksNode ? 'lacks-node=true\n' : ''}`)
+  // actions/setup-node puts the folder of its Node first.
+  await runStep('node', lacksNode ? [dirname(process.execPath), jobPath].join(delimiter) : jobPath)
+  expect(cli.read('ENV')).toBe(`TRELLIS_NODEJS=${lacksNode ? process.execPath : jobNode}\n`)
+  expect(cli.read('PATH')).toBe(lacksNode ? `${jobPath}\n` : '')
+})
 
 test('a pass has its sentence in the summary, a report and JUnit', async () => {
   const { exitCode, log, outputs, summary, found } = await runAction({

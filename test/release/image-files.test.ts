@@ -1,16 +1,20 @@
-// Collects the files of the images as the Dockerfile does, with this machine as the base.
+// Collects the files of the images as the Dockerfile does, with the pinned Node and this machine as the base.
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { machine, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { $ } from 'zx'
+import { writePinnedNode } from '../../tools/images/pinned-node.ts'
 import { describeDebianFiles } from '../../tools/notices/system.ts'
 
 describe.skipIf(!existsSync('/etc/debian_version'))('on Debian', () => {
   let folder: string
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'trellis-image-files-'))
-    await $({ quiet: true })`${process.execPath} ${'tools/images/image-files.ts'} . ${folder}`
+    await writePinnedNode(process.arch, join(folder, 'base'))
+    // This machine may prefer the libraries of a newer compiler, which belong to no Debian package.
+    const env = { ...process.env, LD_LIBRARY_PATH: `/lib/${machine()}-linux-gnu` }
+    await $({ quiet: true, env })`${join(folder, 'base/bin/node')} ${'tools/images/image-files.ts'} . ${folder}`
   })
   afterAll(() => rmSync(folder, { recursive: true }))
   const readNotices = (image: string): string => readFileSync(join(folder, image, 'THIRD-PARTY-NOTICES'), 'utf8')

@@ -6,7 +6,6 @@ import { delimiter, join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { findDeadLinks } from '../../tools/lint/markdown-links.ts'
-import { ownPlatforms, platformArchive } from '../../tools/platform-package.ts'
 import { writeRelease } from '../../tools/release.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { testnetYaml } from '../local/command-line.ts'
@@ -29,7 +28,7 @@ function temporaryFolder(name: string): string {
 
 async function makeRelease(): Promise<string> {
   const folder = temporaryFolder('release')
-  await writeRelease(folder, { images: false, platforms: ownPlatforms })
+  await writeRelease(folder, { images: false })
   return folder
 }
 
@@ -64,10 +63,10 @@ test.each(['trellis', 'trellis-chart', 'trellis-testnet-chart'])(
   },
 )
 
-test('the package has the licences of what its programs, its page and its WebAssembly contain', async () => {
+test('the package has the licences of what its programs, its page, its tracer and its WebAssembly contain', async () => {
   const folder = await unpackArchive('trellis')
   const notices = readFileSync(join(folder, 'THIRD-PARTY-NOTICES'), 'utf8')
-  for (const name of ['commander', 'libp2p', '@libp2p/webrtc', 'preact', 'ed25519-zebra'])
+  for (const name of ['commander', 'libp2p', '@libp2p/webrtc', 'preact', 'ed25519-zebra', 'musl'])
     expect(notices).toMatch(new RegExp(`^${name} \\d\\S+ \\(.+\\)$`, 'm'))
   expect(notices).toContain(readFileSync('node_modules/preact/LICENSE', 'utf8').trim())
   expect(existsSync(join(folder, 'dist/operator.js'))).toBe(false)
@@ -128,13 +127,13 @@ test('the package installs without a network, runs a testnet and writes below HO
   if (problem !== undefined) return skip(`an ordinary user cannot reach the npm registry: ${problem}`)
   const before = await filesOutside(home)
 
-  const archives = [`trellis-${version}.tgz`, ...ownPlatforms.map(platformArchive)].map(name => {
-    copyFileSync(join(release, name), join(home, name))
-    return join(home, name)
-  })
-  await run('npm', 'install', '--global', '--offline', ...archives)
+  const archive = join(home, `trellis-${version}.tgz`)
+  copyFileSync(join(release, `trellis-${version}.tgz`), archive)
+  await run('npm', 'install', '--global', '--offline', archive)
   expect(await run('trellis', '--version')).toBe(`${version}\n`)
   for (const path of [
+    'native/linux-x64/trellis-native',
+    'native/linux-arm64/trellis-native',
     'dist/signature-worker.js',
     'dist/trellis-page.css',
     'dist/trellis-page-light.js',
@@ -172,8 +171,7 @@ test('the package installs without a network, runs a testnet and writes below HO
   expect(refusal).toContain('--transport webrtc needs the optional package node-datachannel')
   await run('sh', '-c', /`(npm install --global .*)`/.exec(refusal)![1]!)
   expect(await openWithWebrtc()).toContain('no testnet runs')
-  const runtime = await run('node', join(packageFolder, 'dist/trellis-runtime.js'))
-  await run(runtime.trim(), join(packageFolder, 'dist/node-webrtc.js'))
+  await run('node', join(packageFolder, 'dist/node-webrtc.js'))
 
   expect(await filesOutside(home)).toEqual(before)
 })

@@ -1,7 +1,7 @@
-// The released package in an empty project on Node 20: the examples of the docs and the docstrings compile and pass.
+// The released package in an empty project: the examples of the docs and the docstrings compile and pass.
 // @module-tag judging
 // @module-tag full
-import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -11,14 +11,10 @@ import * as library from '../../sdk/library/index.ts'
 import * as vitestEntry from '../../sdk/library/vitest.ts'
 import { OVERLOADED_RUN } from '../../tools/ci/repeats.ts'
 import { writeCachedPackage } from '../../tools/package.ts'
-import { ownPlatforms, platformArchive, writePlatformPackage } from '../../tools/platform-package.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { experimentYaml, testnetYaml } from '../local/command-line.ts'
 
-/** The oldest that the README allows, and the oldest on which Vitest 4 runs. */
-const nodeVersions = { oldest: '20.0.0', vitest: '20.19.0' }
 const project = mkdtempSync(join(tmpdir(), 'trellis-project-'))
-const nodeOf = (name: keyof typeof nodeVersions): string => join(project, 'nodes/node_modules', name, 'bin/node')
 const read = (path: string): string => readFileSync(path, 'utf8')
 const write = (path: string, text: string): void => writeFileSync(join(project, path), text)
 
@@ -46,16 +42,11 @@ beforeAll(async () => {
   const own = Object.entries(process.env).filter(([name]) => !/^(VITEST|NODE_(?!EXTRA))/.test(name))
   const env = { ...Object.fromEntries(own), PATH, NO_COLOR: '1', TRELLIS_HOME: join(project, 'state') }
   run = $({ cwd: project, env, quiet: true, stdio: ['ignore', 'pipe', 'pipe'] })
-  const release = join(project, 'release')
-  mkdirSync(release)
-  await writeCachedPackage(join(release, `trellis-${version}.tgz`))
-  for (const platform of ownPlatforms) await writePlatformPackage(platform, release)
+  const archive = join(project, `trellis-${version}.tgz`)
+  await writeCachedPackage(archive)
   write('package.json', '{ "type": "module" }')
-  const tools = ['vitest', 'typescript'].map(name => `${name}@${devDependencies[name]}`)
-  const archives = [`trellis-${version}.tgz`, ...ownPlatforms.map(platformArchive)].map(name => `./release/${name}`)
-  await run`npm install --ignore-scripts --no-audit ${archives} ${tools} @types/node@20`
-  const nodes = Object.entries(nodeVersions).map(([name, at]) => `${name}@npm:node-linux-${process.arch}@${at}`)
-  await run`npm install --prefix nodes --no-bin-links --no-audit ${nodes}`
+  const tools = ['vitest', 'typescript', '@types/node'].map(name => `${name}@${devDependencies[name]}`)
+  await run`npm install --ignore-scripts --no-audit ${archive} ${tools}`
   await run`node_modules/.bin/trellis fetch cometbft`
 
   const testnet = testnetYaml('small', { miner: 4 }, '{ blockInterval: 250ms, finality: { checkpointInterval: 4 } }')
@@ -120,7 +111,7 @@ test('they pass in Vitest, and leave no testnet', { timeout: 900_000 }, async ()
   const files = [...pageExamples.map(({ file }) => file).filter(file => file.endsWith('.ts')), 'docstrings.test.ts']
   rmSync(join(project, 'out'), { recursive: true, force: true })
   const options = ['--maxWorkers', '2', '--reporter', 'json', '--outputFile', 'report.json']
-  const ended = await run({ nothrow: true })`${nodeOf('vitest')} node_modules/vitest/vitest.mjs run ${options} ${files}`
+  const ended = await run({ nothrow: true })`${process.execPath} node_modules/vitest/vitest.mjs run ${options} ${files}`
   const { testResults, numPassedTests } = JSON.parse(read(join(project, 'report.json'))) as JsonTestResults
   expectNoFailure(testResults.flatMap(file => file.assertionResults.flatMap(each => each.failureMessages ?? [])))
   expect([ended.exitCode, numPassedTests], ended.text()).toEqual([0, files.length - 1 + docstringExamples.length])
@@ -133,7 +124,7 @@ test('they pass in node:test, and the library prints nothing', async () => {
     `--test-reporter=${name}`,
     `--test-reporter-destination=${to}`,
   ])
-  const { ok, stdout, stderr } = await run({ nothrow: true })`${nodeOf('oldest')} ${reporters} halves.test.mjs`
+  const { ok, stdout, stderr } = await run({ nothrow: true })`${process.execPath} ${reporters} halves.test.mjs`
   expectNoFailure(ok ? [] : [read(join(project, 'report.tap')) + stderr])
   expect({ stdout: stdout.trim(), stderr }).toEqual({ stdout: '.', stderr: '' })
 })

@@ -19,7 +19,6 @@ import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } f
 import { $ } from 'zx'
 import { architecture } from '../../tools/images/image-archive.ts'
 import { releasedImages } from '../../tools/images.ts'
-import { platforms } from '../../tools/platform-package.ts'
 import { releaseFiles, writeRelease } from '../../tools/release.ts'
 import { apiTier, freePorts } from '../cluster/api-tier.ts'
 import { repository } from '../readme-commands.ts'
@@ -134,9 +133,7 @@ describe.skipIf(missing)('a release', () => {
     expect(exitCode, stderr).toBe(0)
     expect(await runStep('package', withoutProvenance)).toMatchObject({
       exitCode: 0,
-      stdout: [...platforms.map(each => `${PACKAGE}-${each}`), PACKAGE]
-        .map(name => `${name}@${version} is already published\n`)
-        .join(''),
+      stdout: `${PACKAGE}@${version} is already published\n`,
     })
     // Another package of the same version must not get as far as the images.
     expect(await runStep('prepare', { GITHUB_SERVER_URL: 'https://moved.example.com' })).toMatchObject({
@@ -152,7 +149,7 @@ describe.skipIf(missing)('a release', () => {
   })
 
   test.each([
-    [releaseFiles.package, ['npm/commander', 'npm/%40libp2p/webrtc', 'cargo/ed25519-zebra']],
+    [releaseFiles.package, ['npm/commander', 'npm/%40libp2p/webrtc', 'cargo/ed25519-zebra', 'generic/musl']],
     [releaseFiles.image('node', architecture), ['generic/node', 'npm/classic-level', 'deb/debian/libc6']],
     [releaseFiles.image('operator', architecture), ['npm/%40kubernetes/client-node']],
     [releaseFiles.image('agent', architecture), ['deb/debian/nftables']],
@@ -200,7 +197,6 @@ describe.skipIf(missing)('a release', () => {
     expect(JSON.parse(readFileSync(join(installed, 'package.json'), 'utf8')).repository.url).toBe(
       'git+https://git.example.com/Example-Owner/trellis.git',
     )
-    expect(readdirSync(join(installed, 'node_modules', dirname(PACKAGE)))).toEqual([`trellis-linux-${process.arch}`])
     expect((await shell`${trellis} check`.nothrow()).stdout).toMatch(/powerLoss +\S ok/)
     const [experiment, testnet] = ['partition-halves', 'explore'].map(name => `${installed}/examples/${name}.yaml`)
     const verdict = await shell`${trellis} chaos run ${experiment} --on ${testnet} --simulated`.nothrow()

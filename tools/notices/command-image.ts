@@ -10,5 +10,5 @@ if (folder === undefined) throw new Error('usage: node command-image.ts FOLDER')
 const read = (file: string) => JSON.parse(readFileSync(join(folder, file), 'utf8'))
 const { metadata, components } = read(BOM_FILE)
 const subject = { type: 'container', name: 'trellis-cli', version: metadata.component.version } as const
-const others = [describeNode(), ...read('native/third-party.json').components, ...describeDebianBase()]
+const others = [describeNode(), ...describeDebianBase()]
 process.stdout.write(formatBom(subject, others, components))

@@ -13,16 +13,13 @@ function readRequired(path: string): string {
   throw new Error(`${path} is missing, but the licence notices of the images need it: use a base like node:26-slim`)
 }
 
-/** Describes a Node, by default the running one. Its licence file includes those of V8, OpenSSL and its other parts. */
-export const describeNode = (
-  folder = join(process.execPath, '../..'),
-  version = process.versions.node,
-): ThirdParty => ({
+/** Describes the running Node. Its licence file includes those of V8, OpenSSL and its other parts. */
+export const describeNode = (): ThirdParty => ({
   name: 'Node.js',
-  version,
+  version: process.versions.node,
   license: 'MIT, and others for its parts',
-  purl: `pkg:generic/node@${version}`,
-  texts: { LICENSE: readRequired(join(folder, 'LICENSE')) },
+  purl: `pkg:generic/node@${process.versions.node}`,
+  texts: { LICENSE: readRequired(join(process.execPath, '../../LICENSE')) },
 })
 
 /** /lib and /sbin may be links into /usr, and a package may list its files under either path. */

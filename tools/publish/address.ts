@@ -6,34 +6,27 @@ import { join } from 'node:path'
 import { extractSync } from 'tar'
 import { parseDocument } from 'yaml'
 import { imageValueKeys } from '../../sdk/install/helm.ts'
-import { platformArchive, platforms } from '../platform-package.ts'
 import { releaseFiles, writeChecksums } from '../release.ts'
 import { packFolder } from '../staging.ts'
 import type { ReleaseDestination } from './destination.ts'
 
 /** Rewrites the archives in the folder of a release, and its checksums. A second call changes nothing. */
 export function addressRelease(folder: string, destination: ReleaseDestination): void {
-  const { packageName, repository, version } = destination
-  function addressPackage(files: string, fields: object): void {
-    const file = join(files, 'package/package.json')
-    const manifest = { ...JSON.parse(readFileSync(file, 'utf8')), ...fields }
-    // npm accepts the provenance only if the package names the repository in which it was built.
-    manifest.repository = { type: 'git', url: `git+${repository}.git` }
-    writeFileSync(file, `${JSON.stringify(manifest, null, 2)}\n`)
-  }
-  for (const platform of platforms)
-    repack(join(folder, platformArchive(platform)), files =>
-      addressPackage(files, { name: `${packageName}-${platform}` }),
-    )
   repack(join(folder, releaseFiles.package), files => {
-    const optionalDependencies = Object.fromEntries(platforms.map(each => [`${packageName}-${each}`, version]))
-    addressPackage(files, { name: packageName, optionalDependencies })
+    addressPackage(join(files, 'package/package.json'), destination)
     for (const chart of Object.keys(releaseFiles.charts))
       addressChart(join(files, 'package/charts'), chart, destination)
   })
   for (const [chart, archive] of Object.entries(releaseFiles.charts))
     repack(join(folder, archive), files => addressChart(files, chart, destination))
   writeChecksums(folder)
+}
+
+function addressPackage(file: string, { packageName, repository }: ReleaseDestination): void {
+  const manifest = { ...JSON.parse(readFileSync(file, 'utf8')), name: packageName }
+  // npm accepts the provenance only if the package names the repository in which it was built.
+  manifest.repository = { type: 'git', url: `git+${repository}.git` }
+  writeFileSync(file, `${JSON.stringify(manifest, null, 2)}\n`)
 }
 
 function addressChart(charts: string, chart: string, { registry, repository, version }: ReleaseDestination): void {

@@ -10,7 +10,6 @@ import { $, ProcessOutput } from 'zx'
 import { required } from '../../foundation/required.ts'
 import { writeImageIndex } from '../images/image-archive.ts'
 import { releasedImages } from '../images.ts'
-import { platformArchive, platforms } from '../platform-package.ts'
 import { releaseFiles } from '../release.ts'
 import { addressRelease } from './address.ts'
 import {
@@ -24,6 +23,7 @@ import {
 const ARCHITECTURES = ['amd64', 'arm64']
 
 const folder = resolve('release')
+const packageFile = join(folder, releaseFiles.package)
 const run = $({ stdio: ['pipe', 'inherit', 'inherit'] })
 const readSource = (path: string): string => readFileSync(join(import.meta.dirname, '../..', path), 'utf8')
 const readChanges = (version: string) => changelogSection(readSource('CHANGELOG.md'), version)
@@ -44,17 +44,14 @@ function checkVersions({ version }: ReleaseDestination): void {
     throw new Error(`the tag is v${version}, but ${problems.join(', ')}; correct that, and tag the new commit`)
 }
 
-/** Lists the npm packages in the order of publishing. Trellis itself comes last, because it depends on the others. */
-const packagesOf = ({ packageName, version }: ReleaseDestination) => [
-  ...platforms.map(each => ({ name: `${packageName}-${each}@${version}`, file: platformArchive(each) })),
-  { name: `${packageName}@${version}`, file: releaseFiles.package },
-]
+const nameOnNpm = ({ packageName, version }: ReleaseDestination): string => `${packageName}@${version}`
 
 /** Returns whether npm has this version with the bytes of our package. @throws Error if it has other bytes */
-async function isPublished(name: string, file: string): Promise<boolean> {
+async function isPublished(destination: ReleaseDestination): Promise<boolean> {
+  const name = nameOnNpm(destination)
   const { ok, stdout } = await $({ quiet: true, nothrow: true })`npm view ${name} dist.integrity`
   if (!ok || stdout.trim() === '') return false
-  if (stdout.trim() === `sha512-${hash('sha512', readFileSync(join(folder, file)), 'base64')}`) return true
+  if (stdout.trim() === `sha512-${hash('sha512', readFileSync(packageFile), 'base64')}`) return true
   throw new Error(`${name} is already published with other contents; release a new version`)
 }
 
@@ -63,12 +60,12 @@ async function prepare(destination: ReleaseDestination): Promise<void> {
   const images = releasedImages.flatMap(name =>
     ARCHITECTURES.map(architecture => releaseFiles.image(name, architecture)),
   )
-  const files = [...packagesOf(destination).map(({ file }) => file), ...Object.values(releaseFiles.charts), ...images]
+  const files = [releaseFiles.package, ...Object.values(releaseFiles.charts), ...images]
   const missing = files.filter(file => !existsSync(join(folder, file)))
   if (missing.length > 0)
     throw new Error(`${folder} lacks ${missing.join(', ')}; run \`npm run release\` on each architecture`)
   addressRelease(folder, destination)
-  for (const { name, file } of packagesOf(destination)) await isPublished(name, file)
+  await isPublished(destination)
 }
 
 async function login({ registry }: ReleaseDestination): Promise<void> {
@@ -98,15 +95,11 @@ async function charts({ registry }: ReleaseDestination): Promise<void> {
     await run`helm push ${join(folder, archive)} ${`oci://${registry}/charts`}`
 }
 
-/**
- * Publishes the npm packages. npm accepts a version only once, so a package that it already has with the same bytes is
- * skipped.
- */
+/** Publishes the npm package. npm accepts a version only once, so this skips one that it has with the same bytes. */
 async function publishPackage(destination: ReleaseDestination): Promise<void> {
   const tag = isPrerelease(destination) ? 'next' : 'latest'
-  for (const { name, file } of packagesOf(destination))
-    if (await isPublished(name, file)) console.log(`${name} is already published`)
-    else await run`npm publish ${join(folder, file)} --access public --tag ${tag}`
+  if (await isPublished(destination)) console.log(`${nameOnNpm(destination)} is already published`)
+  else await run`npm publish ${packageFile} --access public --tag ${tag}`
 }
 
 const notesOf = (destination: ReleaseDestination): string =>

@@ -1,5 +1,5 @@
-// `npm run docs` builds the documentation site and serves it on loopback; with `--build` it only builds it. Plain JavaScript,
-// because it runs on the machine's own Node (20 or newer) and needs none of the dependencies of Trellis.
+// `npm run docs` builds the documentation site and serves it on loopback; with `--build` it only builds it. It needs
+// none of the dependencies of Trellis.
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'

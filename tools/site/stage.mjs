@@ -2,9 +2,8 @@
 // site needs no address of the repository, and the pages need nothing that only VitePress understands.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, extname, join, relative } from 'node:path/posix'
-import { fileURLToPath } from 'node:url'
 
-export const siteFolder = dirname(fileURLToPath(import.meta.url))
+export const siteFolder = import.meta.dirname
 export const stagedPages = join(siteFolder, '.build/pages')
 export const builtSite = join(siteFolder, '.build/site')
 const repository = join(siteFolder, '../..')

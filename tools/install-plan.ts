@@ -1,5 +1,20 @@
 // Computes the package.json and the lock file that tools/setup.mjs gives to npm in place of the committed ones. The
-// code is pure. It is plain JavaScript, because it runs on the machine's own Node before anything is installed.
+// code is pure. It runs before any dependency is installed.
+
+interface Manifest {
+  readonly dependencies: Readonly<Record<string, string>>
+  readonly devDependencies: { readonly esbuild: string }
+}
+
+interface LockedPackage {
+  readonly name?: string
+  readonly version?: string
+  readonly integrity?: string
+}
+
+interface LockFile {
+  readonly packages: Readonly<Record<string, LockedPackage>>
+}
 
 /**
  * The demo does without these large dependencies. They are for clusters, containers, the dashboard, browsers, other
@@ -27,36 +42,28 @@ const notInDemo = [
 ]
 
 /** Returns the manifest with what the demo needs. npm then skips the rest of the lock file. */
-export const demoManifest = manifest => ({
+export const demoManifest = (manifest: Manifest): Manifest => ({
   ...manifest,
   dependencies: Object.fromEntries(Object.entries(manifest.dependencies).filter(([name]) => !notInDemo.includes(name))),
   devDependencies: { esbuild: manifest.devDependencies.esbuild },
 })
 
-const namesIn = ({ dependencies, devDependencies }) => Object.keys({ ...dependencies, ...devDependencies })
+const namesIn = ({ dependencies, devDependencies }: Manifest): string[] =>
+  Object.keys({ ...dependencies, ...devDependencies })
 
 /** Returns the names of our dependencies that the demo cannot import. */
-export const missingInDemo = manifest =>
+export const missingInDemo = (manifest: Manifest): string[] =>
   namesIn(manifest).filter(name => !namesIn(demoManifest(manifest)).includes(name))
-
-/**
- * Returns the name, version and hash of the npm package that has Node for this machine, or undefined if there is none.
- * All our optional dependencies are builds of Node.
- */
-export const nodePackageFor = ({ packages }, { platform, arch }) =>
-  Object.keys(packages[''].optionalDependencies)
-    .map(name => ({ ...packages[`node_modules/${name}`], name }))
-    .find(({ os, cpu }) => [os].flat().includes(platform) && [cpu].flat().includes(arch))
 
 /**
  * Returns the lock file with the address of each archive in the given registry. The committed lock file names no
  * registry, so npm would first download the list of all versions of every package. npm still checks each archive
  * against its locked hash.
  */
-export function withArchives(lock, registry) {
+export function withArchives(lock: LockFile, registry: string): LockFile {
   const packages = Object.entries(lock.packages).map(([path, entry]) => {
     if (!entry.integrity) return [path, entry]
-    const name = entry.name ?? path.split('node_modules/').at(-1)
+    const name = entry.name ?? path.replace(/.*node_modules\//, '')
     const resolved = `${registry.replace(/\/$/, '')}/${name}/-/${name.split('/').at(-1)}-${entry.version}.tgz`
     return [path, { resolved, ...entry }]
   })

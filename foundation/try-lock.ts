@@ -1,7 +1,7 @@
-// A lock between processes: a folder with one file, whose name begins with the pid of the holder. A rename takes it, which succeeds
-// only while the folder is absent or empty. No two holders have the same name, so a process that removes the file of a dead holder
-// cannot remove that of the next one.
-// Plain JavaScript, because tools/setup.mjs uses it on the machine's own Node.
+// A lock between processes: a folder with one file, whose name begins with the pid of the holder. A rename takes it,
+// which succeeds only while the folder is absent or empty. No two holders have the same name, so a process that removes
+// the file of a dead holder cannot remove that of the next one.
+// tools/setup.mjs uses this file before any dependency is installed.
 
 import { mkdir, readdir, rename, rm, stat, unlink, writeFile } from 'node:fs/promises'
 import { uptime } from 'node:os'
@@ -11,7 +11,7 @@ import { join } from 'node:path'
 const FILE_TIME_STEP_MS = 2_000
 
 /** Takes the lock under the name `own`, or returns the pid of its holder. The lock of a dead process is taken over. */
-export async function tryLock(path, own) {
+export async function tryLock(path: string, own: string): Promise<number | undefined> {
   const holders = await readdir(path).catch(async error => {
     // A file in place of the folder is nobody's lock.
     if (error.code === 'ENOTDIR') await unlink(path).catch(() => {})
@@ -34,17 +34,17 @@ export async function tryLock(path, own) {
     return undefined
   } catch (error) {
     await rm(prepared, { recursive: true })
-    if (!['ENOTEMPTY', 'EEXIST'].includes(error.code)) throw error
+    if (!['ENOTEMPTY', 'EEXIST'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
     return await tryLock(path, own)
   }
 }
 
 /** Whether a process with this pid runs. */
-export function alive(pid) {
+export function alive(pid: number): boolean {
   try {
     process.kill(pid, 0)
     return true
   } catch (error) {
-    return error.code === 'EPERM'
+    return (error as NodeJS.ErrnoException).code === 'EPERM'
   }
 }

@@ -1,1 +1,0 @@
-export function printProgress(describe: () => string): void
