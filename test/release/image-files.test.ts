@@ -1,19 +1,31 @@
 // Collects the files of the images as the Dockerfile does, with the pinned Node and this machine as the base.
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { machine, tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { existsSync, lstatSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { $ } from 'zx'
 import { writePinnedNode } from '../../tools/images/pinned-node.ts'
 import { describeDebianFiles } from '../../tools/notices/system.ts'
+
+/**
+ * Creates a folder with links to Debian's own C++ libraries. This machine may prefer those of a newer compiler, which
+ * belong to no Debian package.
+ */
+async function linkDebianLibraries(folder: string): Promise<void> {
+  mkdirSync(folder)
+  for (const path of await $`dpkg-query --listfiles libstdc++6 libgcc-s1 libatomic1`.lines()) {
+    const name = /^(lib.+\.so\.\d+)[.\d]*$/.exec(basename(path))?.[1]
+    if (name && lstatSync(path).isFile()) symlinkSync(path, join(folder, name))
+  }
+}
 
 describe.skipIf(!existsSync('/etc/debian_version'))('on Debian', () => {
   let folder: string
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'trellis-image-files-'))
     await writePinnedNode(process.arch, join(folder, 'base'))
-    // This machine may prefer the libraries of a newer compiler, which belong to no Debian package.
-    const env = { ...process.env, LD_LIBRARY_PATH: `/lib/${machine()}-linux-gnu` }
+    const env = { ...process.env, LD_LIBRARY_PATH: join(folder, 'base/lib') }
+    await linkDebianLibraries(env.LD_LIBRARY_PATH)
     await $({ quiet: true, env })`${join(folder, 'base/bin/node')} ${'tools/images/image-files.ts'} . ${folder}`
   })
   afterAll(() => rmSync(folder, { recursive: true }))
