@@ -68,7 +68,7 @@ test.each([
 ])('a job with Node %s keeps its PATH, and Trellis gets Node 26', async (version, lacksNode) => {
   const cli = commandLine()
   onTestFinished(cli.remove)
-  const jobNode = cli.file('node', `#!/bin/sh\necho ${version}\n`)
+  const jobNode = join(cli.folder, cli.file('node', `#!/bin/sh\necho ${version}\n`))
   chmodSync(jobNode, 0o755)
   const jobPath = [cli.folder, process.env.PATH].join(delimiter)
   const files = Object.fromEntries(['OUTPUT', 'ENV', 'PATH'].map(name => [`GITHUB_${name}`, cli.file(name, '')]))
