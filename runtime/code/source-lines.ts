@@ -8,8 +8,8 @@ import { exemptFromFaults } from '../host/native.ts'
 /** The time limit of `addr2line`. The client's first start waits for the answer. */
 const WITHIN_MS = 20_000
 const MAX_OUTPUT_BYTES = 256 * 1_024 * 1_024
-/** The headers of the system, and the library of Rust. */
-const OF_SYSTEM = /^\/(usr\/(include|lib)|rustc|rust\/deps)\//
+/** The headers of the system, those of a C++ compiler in any folder, and the library of Rust with its crates. */
+const OF_SYSTEM = /^\/(usr\/(include|lib)|rustc|rust\/deps|cargo\/registry\/[\da-f]{16})\/|\/include\/c\+\+\//
 
 interface SourcePlace {
   readonly path: string

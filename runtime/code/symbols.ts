@@ -13,12 +13,15 @@ const SYMBOLS_AT_ONCE = 2_000
 /** The compiler moves the rare branches of a function into such a part, which is never called. */
 const COLD_PART = /\.cold(\.\d+)?$/
 /** The namespaces of the usual libraries of C++, and the names that are reserved for the language. */
-const OF_C = /^(_|std$|boost$)/
+const OF_C = /^(_|std$|boost$|operator (new|delete)\b)/
 /** The crates of Rust's own library, and the built-in types, whose methods have no crate in their names. */
 const OF_RUST =
   /^(std|std_detect|core|alloc|compiler_builtins|panic_\w+|gimli|addr2line|object|memchr|adler2?|[uif]\d+|[ui]size|str|char|bool)$/
-/** A panic names its file, so a Rust program has the folder of nearly each crate that Cargo has downloaded. */
-const DOWNLOADED_CRATE = /\/(?:registry\/src\/[^/\0]+|rust\/deps)\/([\w-]+?)-\d+\.\d+\.\d+/g
+/**
+ * A panic names its file, so a Rust program has the folder of nearly each crate that Cargo has downloaded. The crates
+ * that Rust's own library uses are in /cargo/registry/HASH, or with older compilers in /rust/deps.
+ */
+const DOWNLOADED_CRATE = /\/(?:registry\/(?:src\/)?[^/\0]+|rust\/deps)\/([\w-]+?)-\d+\.\d+\.\d+/g
 
 interface SymbolFunction extends CodeFunction, Pick<ElfSymbol, 'file'> {
   /** The parts of its plain name before the last, such as a crate, its modules and a type. */

@@ -79,10 +79,15 @@ describe('a Go program', { timeout: 600_000 }, () => {
 })
 
 test.each([
-  ['Rust', ['rustc', '-O', 'store.rs'], 'store::store::', undefined],
-  ['Rust with debug information', ['rustc', '-O', '-g', 'store.rs'], 'store::store::', /inside\/store\.rs$/],
-  ['C++', ['c++', '-O2', 'store.cc'], 'store::', undefined],
-  ['C++ with debug information', ['c++', '-O0', '-g', 'store.cc'], 'store::', /inside\/store\.cc$/],
+  ['Rust', ['rustc', '--edition=2024', '-O', 'store.rs'], 'store::store::', undefined],
+  [
+    'Rust with debug information',
+    ['rustc', '--edition=2024', '-O', '-g', 'store.rs'],
+    'store::store::',
+    /inside\/store\.rs$/,
+  ],
+  ['C++', ['c++', '-std=c++23', '-O2', 'store.cc'], 'store::', undefined],
+  ['C++ with debug information', ['c++', '-std=c++23', '-O0', '-g', 'store.cc'], 'store::', /inside\/store\.cc$/],
 ])(
   'a program in %s has coverage and failpoints by function',
   { timeout: 120_000 },

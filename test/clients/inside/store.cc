@@ -4,9 +4,9 @@
 
 namespace store {
 template <typename T> struct Db {
-  __attribute__((noinline)) size_t commit(const std::vector<std::string> &keys) const { return sizeof(T) + keys.size(); }
+  [[gnu::noinline]] size_t commit(const std::vector<std::string> &keys) const { return sizeof(T) + keys.size(); }
 };
-__attribute__((noinline)) void repair() { std::puts("repaired"); }
+[[gnu::noinline]] void repair() { std::puts("repaired"); }
 }  // namespace store
 
 int main(int count, char **words) {

@@ -1,3 +1,3 @@
 module example.org/inside
 
-go 1.22
+go 1.27
