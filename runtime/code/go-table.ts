@@ -79,7 +79,7 @@ export class GoTable {
     const lines = this.#values(this.#bytes.readUInt32LE(at + FUNCTION.lines))
     let file = files.next().value
     let line = lines.next().value
-    for (let offset = 0; file && line; ) {
+    for (let offset = 0; file && line;) {
       if (file.value >= 0 && line.value > 0)
         yield { address: start + offset, file: this.#fileOf(unit + file.value), line: line.value }
       offset = Math.min(file.end, line.end)
@@ -106,7 +106,7 @@ export class GoTable {
     const quantum = this.#bytes.readUInt8(HEADER.quantum)
     const reader = new VarintReader(this.#bytes, this.#field('values') + offset)
     let value = -1
-    for (let end = 0; ; ) {
+    for (let end = 0; ;) {
       const zigzag = reader.next()
       if (zigzag === 0 && end > 0) return
       value += zigzag & 1 ? ~(zigzag >>> 1) : zigzag >>> 1
