@@ -40,17 +40,17 @@ static void stop(pid_t pid) {
 
 static void lease(timer_t timer, int ms) {
   struct itimerspec once = {.it_value = {ms / 1000, ms % 1000 * 1000000L}};
-  if (timer_settime(timer, 0, &once, NULL) < 0) fail("timer_settime");
+  if (timer_settime(timer, 0, &once, nullptr) < 0) fail("timer_settime");
 }
 
-static void allow_all_descriptors(void) {
+static void allow_all_descriptors() {
   struct rlimit limit;
   if (getrlimit(RLIMIT_NOFILE, &limit) < 0) return;
   limit.rlim_cur = limit.rlim_max;
   setrlimit(RLIMIT_NOFILE, &limit);
 }
 
-_Noreturn void freeze_serve(void) {
+[[noreturn]] void freeze_serve() {
   allow_all_descriptors();
   // SIGKILL ends this process even while it is stopped itself.
   struct sigevent expiry = {.sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGKILL};

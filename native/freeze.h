@@ -1,4 +1,4 @@
 #pragma once
 #include "base/system.h"
 
-_Noreturn void freeze_serve(void);
+[[noreturn]] void freeze_serve();

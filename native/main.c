@@ -41,8 +41,7 @@ static void die_with(pid_t parent) {
 }
 
 /** "check" finds out whether the kernel lets the tracer trace. */
-static const char *check_request(const char *arguments) {
-  (void)arguments;
+static const char *check_request(const char *) {
   char text[64];
   int major = 0, minor = 0;
   read_text(text, sizeof text, "/proc/sys/kernel/osrelease");
@@ -52,42 +51,42 @@ static const char *check_request(const char *arguments) {
   if (probe == 0) _exit(pause());
   if (probe < 0) return problem("fork: %s", strerror(errno));
   int memory = open(problem("/proc/%d/mem", probe), O_RDONLY);
-  if (is_parent && kill(probe, SIGKILL) == 0) waitpid(probe, NULL, 0);
+  if (is_parent && kill(probe, SIGKILL) == 0) waitpid(probe, nullptr, 0);
   if (memory < 0) return "this fault needs ptrace, which the kernel forbids; set kernel.yama.ptrace_scope to 1";
   close(memory);
   if (ptrace(PTRACE_CONT, getpid(), 0, 0) < 0 && errno != ESRCH) return "this fault needs ptrace; allow it in the seccomp profile";
   if (access("/proc/thread-self/children", R_OK) < 0) return "this kernel does not list child processes; use one with CONFIG_PROC_CHILDREN";
-  return NULL;
+  return nullptr;
 }
 
 /**
- * The requests of the tracer. `request` serves a line with its verb, and returns NULL or the reason why it failed. `step` runs in
+ * The requests of the tracer. `request` serves a line with its verb, and returns nullptr or the reason why it failed. `step` runs in
  * every turn of the main loop, for example to end a fault on time. It returns when it is due again, or INFINITY.
  */
 static const struct part {
   const char *verb;
   const char *(*request)(const char *arguments);
-  double (*step)(void);
+  double (*step)();
 } parts[] = {
-    {"check", check_request, NULL},
-    {"open", open_request, NULL},
-    {"data", data_request, NULL},
+    {"check", check_request, nullptr},
+    {"open", open_request, nullptr},
+    {"data", data_request, nullptr},
     {"clock", clock_request, clock_step},
-    {"ahead", ahead_request, NULL},
-    {"skewed", skewed_request, NULL},
+    {"ahead", ahead_request, nullptr},
+    {"skewed", skewed_request, nullptr},
     {"disk", disk_request, disk_step},
     {"failpoint", failpoint_request, failpoint_step},
-    {"hold", hold_request, NULL},
-    {"phase", phase_request, NULL},
+    {"hold", hold_request, nullptr},
+    {"phase", phase_request, nullptr},
     {"code", code_request, code_step},
-    {"program", program_request, NULL},
-    {"function", function_request, NULL},
-    {"continue", continue_request, NULL},
+    {"program", program_request, nullptr},
+    {"function", function_request, nullptr},
+    {"continue", continue_request, nullptr},
     {"unsynced", unsynced_request, unsynced_step},
-    {"synced", synced_request, NULL},
-    {"preparing", preparing_request, NULL},
+    {"synced", synced_request, nullptr},
+    {"preparing", preparing_request, nullptr},
     // This step comes last, because it continues the threads that the others have stopped.
-    {"", NULL, trace_step},
+    {"", nullptr, trace_step},
 };
 #define EACH_PART for (const struct part *part = parts; part < parts + sizeof parts / sizeof *parts; part++)
 
@@ -98,7 +97,7 @@ static void answer(int channel, char *line) {
 }
 
 /** Runs all steps. Returns the milliseconds until one is due again, or -1 if none will be. */
-static int step_all(void) {
+static int step_all() {
   double next = INFINITY;
   EACH_PART {
     double due = part->step ? part->step() : INFINITY;
@@ -139,7 +138,7 @@ static bool serve_channels(struct pollfd channels[2]) {
 }
 
 /** Runs the main loop. It waits only for signals, because a `poll` at each stop of a tracee would take a fifth of the tracer's time. */
-static _Noreturn void serve(int channel, const sigset_t *blocked) {
+[[noreturn]] static void serve(int channel, const sigset_t *blocked) {
   struct pollfd channels[] = {{channel, POLLIN, 0}, {is_parent ? PROGRAMS_CHANNEL : -1, POLLIN, 0}};
   notice_channel = channel;
   handle_waiting_events = trace_take_events;
@@ -152,7 +151,7 @@ static _Noreturn void serve(int channel, const sigset_t *blocked) {
   for (int number = REQUEST_SIGNAL;;) {
     while (number == REQUEST_SIGNAL && serve_channels(channels)) step_all();
     int left = step_all();
-    number = sigtimedwait(blocked, NULL, left < 0 ? NULL : &(struct timespec){left / 1000, left % 1000 * 1000000});
+    number = sigtimedwait(blocked, nullptr, left < 0 ? nullptr : &(struct timespec){left / 1000, left % 1000 * 1000000});
     // A pause sends SIGCONT to the tracer alone.
     if (number < 0 || number == SIGCHLD || number == REQUEST_SIGNAL || number == SIGCONT) continue;
     if (is_above) kill(node, number);
@@ -166,7 +165,7 @@ static void begin(pid_t process) {
   node = process;
 }
 
-static _Noreturn void serve_supervisor(const sigset_t *blocked) {
+[[noreturn]] static void serve_supervisor(const sigset_t *blocked) {
   // The tracer kills its process group at the end, so it must have its own.
   if (getpgrp() != getpid() && setpgid(0, 0) < 0) fail("setpgid");
   prctl(PR_SET_CHILD_SUBREAPER, 1);
@@ -205,7 +204,7 @@ int main(int count, char **words) {
       snprintf(number, sizeof number, "%d", parent);
       setenv("TRELLIS_NATIVE_ABOVE", number, 1);
     }
-    sigprocmask(SIG_SETMASK, &before, NULL);
+    sigprocmask(SIG_SETMASK, &before, nullptr);
     execute(words + 2);
     fail(words[2]);
   }

@@ -40,10 +40,10 @@ static bool open_streams(bool has_input) {
 }
 
 /** Keeps this process and its children on the core where it runs, so that a program in any language sees only one core. */
-static void stay_on_one_core(void) {
+static void stay_on_one_core() {
   int core = sched_getcpu();
   if (core < 0 || core >= CPU_SETSIZE) return;
-  cpu_set_t cores = {0};
+  cpu_set_t cores = {};
   CPU_SET(core, &cores);
   sched_setaffinity(0, sizeof cores, &cores);
 }
@@ -61,7 +61,7 @@ static void become(char **words) {
   if (getenv("TRELLIS_ONE_CORE")) stay_on_one_core();
   sigset_t none;
   sigemptyset(&none);
-  sigprocmask(SIG_SETMASK, &none, NULL);
+  sigprocmask(SIG_SETMASK, &none, nullptr);
   execute(command);
 }
 
@@ -83,7 +83,7 @@ static bool read_all(void *buffer, size_t length) {
   return recv(PROGRAMS_CHANNEL, buffer, length, MSG_WAITALL) == (ssize_t)length;
 }
 
-bool programs_take_request(void) {
+bool programs_take_request() {
   uint32_t length;
   if (!read_all(&length, sizeof length) || length > MAX_REQUEST) return false;
   if (length == 0) return true;

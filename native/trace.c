@@ -55,7 +55,7 @@ static void on_exit_from_call(struct tracee *tracee, int64_t result) {
 }
 
 static void on_call(struct tracee *tracee) {
-  struct call_info info = {0};
+  struct call_info info = {};
   if (ptrace(GET_SYSCALL_INFO, tracee->thread, sizeof info, &info) < 0) return;
   // At the exit of a call, the kernel puts the result where the number was.
   if (info.place == IN_EXIT) on_exit_from_call(tracee, info.number);
@@ -100,7 +100,7 @@ static void on_fork(const struct tracee *parent) {
 }
 
 /** Handles one event of a tracee or a child. Returns false when there is none. */
-static bool take_event(void) {
+static bool take_event() {
   int status;
   pid_t thread = waitpid(-1, &status, __WALL | WNOHANG);
   if (thread <= 0) return false;
@@ -126,7 +126,7 @@ static bool take_event(void) {
   return true;
 }
 
-void trace_take_events(void) {
+void trace_take_events() {
   while (take_event()) {}
 }
 
@@ -153,13 +153,13 @@ static void resume(struct tracee *tracee) {
 static bool is_paused(const struct tracee *tracee) { return status_field(tracee->thread, "\nShdPnd:", 16) >> (SIGSTOP - 1) & 1; }
 
 /** Other calls wait while a folder is being changed, so that changes and syncs are recorded in their true order. */
-static bool is_any_folder_changing(void) {
+static bool is_any_folder_changing() {
   for (int index = 0; index < tracee_count; index++)
     if (tracees[index].is_changing_folder) return true;
   return false;
 }
 
-double trace_step(void) {
+double trace_step() {
   trace_take_events();
   double now = now_ms(), next = INFINITY;
   for (int index = tracee_count - 1; index >= 0; index--) {

@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { cacheFolder } from '../foundation/programs/cache-folder.ts'
 
 const cwd = join(import.meta.dirname, '../native')
-const STRICT = ['-std=gnu11', '-O1', '-Wall', '-Wextra', '-Werror']
+const STRICT = ['-std=gnu23', '-O1', '-Wall', '-Wextra', '-Werror']
 /** Zig's C compiler has musl for every processor, and gives the same bytes on every machine. Its makers publish it on PyPI. */
-const ZIG = 'ziglang==0.14.1'
+const ZIG = 'ziglang==0.17.1'
 const SHIPPED = [...STRICT, '-static', '-s', '-fno-sanitize=undefined']
 export const tracerTargets = { x64: 'x86_64-linux-musl', arm64: 'aarch64-linux-musl' }
 

@@ -10,7 +10,7 @@ enum phase phase = RUNNING;
 int notice_channel = -1;
 
 /** Ends this process with the exit code or the signal in a wait status. */
-static _Noreturn void end_as(int status) {
+[[noreturn]] static void end_as(int status) {
   if (WIFEXITED(status)) _exit(WEXITSTATUS(status));
   int number = WTERMSIG(status);
   sigset_t only;
@@ -18,7 +18,7 @@ static _Noreturn void end_as(int status) {
   sigaddset(&only, number);
   setrlimit(RLIMIT_CORE, &(struct rlimit){0, 0});
   signal(number, SIG_DFL);
-  sigprocmask(SIG_UNBLOCK, &only, NULL);
+  sigprocmask(SIG_UNBLOCK, &only, nullptr);
   kill(getpid(), number);
   // The first process of a PID namespace cannot signal itself.
   _exit(128 + number);
@@ -35,7 +35,7 @@ const char *open_request(const char *arguments) {
   if (snprintf(own_folder, PATH_MAX, "%s/", data_folder) >= PATH_MAX) return "the path of the data folder is too long";
   strrchr(data_folder, '/')[1] = '\0';
   counters = map_file(problem("%scounters", own_folder), sizeof *counters);
-  return counters ? NULL : problem("%scounters: %s", own_folder, strerror(errno));
+  return counters ? nullptr : problem("%scounters: %s", own_folder, strerror(errno));
 }
 
 void send_notice(const char *format, ...) {

@@ -21,6 +21,6 @@ extern int notice_channel;
 
 const char *open_request(const char *arguments);
 /** Sends a notice, which is a line that begins with `!` and answers no request. */
-void send_notice(const char *format, ...) __attribute__((format(printf, 1, 2)));
+[[gnu::format(printf, 1, 2)]] void send_notice(const char *format, ...);
 /** Takes the wait status of a process that has ended. In the mode `above`, the tracer ends in the same way as its node. */
 void node_on_ended(pid_t pid, int status);

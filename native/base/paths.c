@@ -59,14 +59,14 @@ bool each_mapping(const struct tracee *tracee, uint64_t address, uint64_t length
   return true;
 }
 
-/** The data consists of the data folder and of the paths that requests have added. The list ends with NULL. */
+/** The data consists of the data folder and of the paths that requests have added. The list ends with nullptr. */
 static const char *roots[MAX_ROOTS + 1] = {data_folder};
 #define EACH_ROOT for (const char **root = roots; *root; root++)
 
 /** "data PATH" adds a folder or a file to the data. It has no symbolic links, and need not exist yet. */
 const char *data_request(const char *path) {
   static int count = 1;
-  return path[0] == '/' && count < MAX_ROOTS && (roots[count++] = strdup(path)) ? NULL : "invalid or too many data paths";
+  return path[0] == '/' && count < MAX_ROOTS && (roots[count++] = strdup(path)) ? nullptr : "invalid or too many data paths";
 }
 
 /** Visits a file or a folder with all below it, and overwrites `path` meanwhile. The `nftw` of musl would give up at a file that the client has just deleted. */
@@ -74,7 +74,7 @@ static bool walk(char path[static PATH_MAX], bool (*visit)(const char *path, con
   struct stat file;
   if (lstat(path, &file) < 0) return false;
   bool is_done = visit(path, &file);
-  DIR *folder = !is_done && S_ISDIR(file.st_mode) ? opendir(path) : NULL;
+  DIR *folder = !is_done && S_ISDIR(file.st_mode) ? opendir(path) : nullptr;
   int length = strlen(path), room = PATH_MAX - length;
   for (struct dirent *entry; folder && !is_done && (entry = readdir(folder));) {
     if (strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0) continue;
@@ -113,7 +113,7 @@ static bool take_if_sought(const char *path, const struct stat *file) {
   return is_same(file, &search->file) && !is_within(path, own_folder) && snprintf(search->path, PATH_MAX, "%s", path);
 }
 
-void forget_outside_files(void) {
+void forget_outside_files() {
   for (struct search *each = searches; search && each < searches + REMEMBERED_FILES; each++)
     if (!each->path[0]) each->file.st_ino = 0;
 }
@@ -140,10 +140,10 @@ static bool may_have_other_path(const char *link, const struct stat *file) {
 const char *path_in_data(const char *link, const struct stat *file) {
   static char path[PATH_MAX];
   ssize_t length = readlink(link, path, sizeof path - 1);
-  if (length < 0) return NULL;
+  if (length < 0) return nullptr;
   path[length] = '\0';
-  EACH_ROOT if (is_within(path, *root)) return is_within(path, own_folder) ? NULL : path;
-  if (!may_have_other_path(link, file)) return NULL;
+  EACH_ROOT if (is_within(path, *root)) return is_within(path, own_folder) ? nullptr : path;
+  if (!may_have_other_path(link, file)) return nullptr;
   search = &searches[file->st_ino % REMEMBERED_FILES];
   struct stat found;
   bool has_moved = search->path[0] && (lstat(search->path, &found) < 0 || !is_same(&found, file));
@@ -151,12 +151,12 @@ const char *path_in_data(const char *link, const struct stat *file) {
     *search = (struct search){.file = *file};
     each_data_file(take_if_sought);
   }
-  return search->path[0] ? search->path : NULL;
+  return search->path[0] ? search->path : nullptr;
 }
 
 const char *data_path_of(const char *link) {
   struct stat file;
-  return stat(link, &file) == 0 && (S_ISREG(file.st_mode) || S_ISDIR(file.st_mode)) ? path_in_data(link, &file) : NULL;
+  return stat(link, &file) == 0 && (S_ISREG(file.st_mode) || S_ISDIR(file.st_mode)) ? path_in_data(link, &file) : nullptr;
 }
 
 const char *relative_to_data(const char *path) {

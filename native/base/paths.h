@@ -21,13 +21,13 @@ bool each_mapping(const struct tracee *tracee, uint64_t address, uint64_t length
 const char *data_request(const char *path);
 /** Visits all files and folders of the data, until `visit` returns true. */
 void each_data_file(bool (*visit)(const char *path, const struct stat *file));
-/** Returns the path in the data of the file to which a link leads, or NULL if it is outside. The path is valid until the next call. */
+/** Returns the path in the data of the file to which a link leads, or nullptr if it is outside. The path is valid until the next call. */
 const char *path_in_data(const char *link, const struct stat *file);
-/** Does the same without a `stat` at hand. It returns NULL for anything but a regular file or a folder. */
+/** Does the same without a `stat` at hand. It returns nullptr for anything but a regular file or a folder. */
 const char *data_path_of(const char *link);
 /** Returns the part of such a path below its data folder, or `.` for that folder itself. */
 const char *relative_to_data(const char *path);
 /** Returns whether the file is on the same file system as a data folder. */
 bool is_beside_data(const struct stat *file);
 /** Forgets which inodes were not found in the data, because a change of a folder may have brought them there. */
-void forget_outside_files(void);
+void forget_outside_files();

@@ -6,7 +6,7 @@ static bool transfer(int request, pid_t thread, struct user_regs_struct *registe
 }
 
 static struct user_regs_struct current;
-static __typeof__(current.RESULT) *const arguments[] = {ARGUMENTS(current)};
+static typeof(current.RESULT) *const arguments[] = {ARGUMENTS(current)};
 
 uint64_t next_instruction(pid_t thread) { return transfer(PTRACE_GETREGSET, thread, &current) ? current.NEXT_INSTRUCTION : 0; }
 

@@ -3,7 +3,7 @@
 #include <sys/mman.h>
 #include <time.h>
 
-double now_ms(void) {
+double now_ms() {
   struct timespec now;
   clock_gettime(CLOCK_REALTIME, &now);
   return now.tv_sec * 1e3 + now.tv_nsec / 1e6;
@@ -34,15 +34,15 @@ size_t read_text(char *text, size_t size, const char *path_format, ...) {
 
 void *map_file(const char *path, size_t size) {
   int file = open(path, O_RDWR | O_CREAT, 0600);
-  if (file < 0) return NULL;
+  if (file < 0) return nullptr;
   errno = posix_fallocate(file, 0, size);
   if (errno == EOPNOTSUPP && ftruncate(file, size) == 0) errno = 0;
-  void *mapped = errno ? MAP_FAILED : mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+  void *mapped = errno ? MAP_FAILED : mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
   close(file);
-  return mapped == MAP_FAILED ? NULL : mapped;
+  return mapped == MAP_FAILED ? nullptr : mapped;
 }
 
-_Noreturn void fail(const char *what) {
+[[noreturn]] void fail(const char *what) {
   fprintf(stderr, "trellis-native: %s: %s\n", what, strerror(errno));
   _exit(EXIT_UNUSABLE);
 }

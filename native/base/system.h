@@ -8,7 +8,6 @@
 #include <linux/audit.h>
 #include <math.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -35,14 +34,14 @@ enum { CLONE_FILE = 0x40049409, CLONE_RANGE = 0x4020940d };
 
 static inline bool starts_with(const char *text, const char *start) { return strncmp(text, start, strlen(start)) == 0; }
 /** Returns the milliseconds since the epoch. All times in the tracer have this unit, unless their name says otherwise. */
-double now_ms(void);
+double now_ms();
 /** Formats a text, usually the reason why a request failed. The text is valid until the next call. */
-const char *problem(const char *format, ...) __attribute__((format(printf, 1, 2)));
+[[gnu::format(printf, 1, 2)]] const char *problem(const char *format, ...);
 /** Reads the start of a file as a string, and returns its length. After an error the string is empty. */
-size_t read_text(char *text, size_t size, const char *path_format, ...) __attribute__((format(printf, 3, 4)));
-/** Returns a shared mapping of a file, and creates the file if needed. Returns NULL and sets errno when it cannot. */
+[[gnu::format(printf, 3, 4)]] size_t read_text(char *text, size_t size, const char *path_format, ...);
+/** Returns a shared mapping of a file, and creates the file if needed. Returns nullptr and sets errno when it cannot. */
 void *map_file(const char *path, size_t size);
 /** Prints what has failed with the text of errno, and ends with EXIT_UNUSABLE. */
-_Noreturn void fail(const char *what);
+[[noreturn]] void fail(const char *what);
 /** Runs a command as `execvp` of glibc does, which gives a script without `#!` to the shell. `execvp` of musl does not. */
 void execute(char **command);

@@ -13,7 +13,7 @@ struct tracee tracees[MAX_TRACEES];
 int tracee_count;
 unsigned trace_users;
 bool stops_files, stops_clocks;
-void (*handle_waiting_events)(void);
+void (*handle_waiting_events)();
 static bool are_commands_traced;
 static const char *attach_problem;
 
@@ -29,11 +29,11 @@ uint64_t status_field(pid_t thread, const char *name, int base) {
   char text[8192];
   read_text(text, sizeof text, "/proc/%d/status", thread);
   const char *field = strstr(text, name);
-  return field && !strstr(text, "\nState:\tZ") ? strtoull(field + strlen(name), NULL, base) : 0;
+  return field && !strstr(text, "\nState:\tZ") ? strtoull(field + strlen(name), nullptr, base) : 0;
 }
 
 uint64_t auxiliary_value(pid_t thread, uint64_t type) {
-  uint64_t entries[128] = {0};
+  uint64_t entries[128] = {};
   read_text((char *)entries, sizeof entries, "/proc/%d/auxv", thread);
   for (size_t index = 0; index < sizeof entries / sizeof *entries; index += 2)
     if (entries[index] == type) return entries[index + 1];
@@ -99,7 +99,7 @@ static void each_process(void (*visit)(pid_t process)) {
 struct tracee *find_tracee(pid_t thread) {
   for (int index = 0; index < tracee_count; index++)
     if (tracees[index].thread == thread) return &tracees[index];
-  return NULL;
+  return nullptr;
 }
 
 void trace_set_role(pid_t process, enum role role, uint64_t files) {
@@ -164,7 +164,7 @@ static void seize_process(pid_t process) {
   if (are_commands_traced && is_command(process)) trace_set_role(process, EXEMPT, 0);
 }
 
-static void seize_all(void) {
+static void seize_all() {
   // A thread may start another before it is seized.
   for (int known = -1; known != tracee_count;) {
     known = tracee_count;
@@ -172,7 +172,7 @@ static void seize_all(void) {
   }
 }
 
-void trace_commands(void) {
+void trace_commands() {
   are_commands_traced = true;
   seize_all();
 }
@@ -189,7 +189,7 @@ static void require_stops_for(enum trace_user user) {
 const char *trace_for(enum trace_user user, bool is_needed) {
   unsigned before = trace_users;
   trace_users = is_needed ? trace_users | user : trace_users & ~user;
-  attach_problem = NULL;
+  attach_problem = nullptr;
   if (trace_users && !before) seize_all();
   if (attach_problem) trace_users = before;
   if (!trace_users) stops_files = stops_clocks = false;
@@ -209,7 +209,7 @@ static bool cannot_stop(const struct tracee *tracee) {
   return strstr(text, "\nState:\tZ") || (tracee->is_in_vfork && strstr(text, "\nState:\tD"));
 }
 
-bool trace_stop_all(void) {
+bool trace_stop_all() {
   for (double deadline = now_ms() + STOP_WITHIN_MS; now_ms() < deadline; usleep(200)) {
     handle_waiting_events();
     bool are_stopped = true;
@@ -223,7 +223,7 @@ bool trace_stop_all(void) {
   return false;
 }
 
-void trace_interrupt_client(void) {
+void trace_interrupt_client() {
   for (struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++)
     if (is_of_client(tracee) && !tracee->is_stopped) ptrace(PTRACE_INTERRUPT, tracee->thread, 0, 0);
 }

@@ -92,17 +92,17 @@ extern bool stops_files, stops_clocks;
  * Handles all waiting events of the tracees. `trace_stop_all` needs that, but the events are handled by the faults, which depend on
  * this file. So main.c sets this pointer at the start.
  */
-extern void (*handle_waiting_events)(void);
+extern void (*handle_waiting_events)();
 
 static inline bool is_target(const struct tracee *tracee) { return tracee->role >= NEW_TARGET; }
 /** A built-in node that runs a client is a target too, but neither a failpoint nor the client's clock acts on it. */
 static inline bool is_of_client(const struct tracee *tracee) { return is_target(tracee) && tracee->process != node; }
 
-/** Returns NULL if the thread is not traced. */
+/** Returns nullptr if the thread is not traced. */
 struct tracee *find_tracee(pid_t thread);
 /** Adds a thread that is already attached. `parent` is the process that has just started its process, or 0. */
 struct tracee *add_tracee(pid_t thread, pid_t process, pid_t parent);
-/** Removes a tracee from the table, and moves the last one into its place. It ignores NULL. */
+/** Removes a tracee from the table, and moves the last one into its place. It ignores nullptr. */
 void forget_tracee(struct tracee *tracee);
 /** Sets the role of all threads of the process. It also ends a setup of the filter that is under way. */
 void trace_set_role(pid_t process, enum role role, uint64_t files);
@@ -129,13 +129,13 @@ bool is_command(pid_t process);
 /** Returns whether the tracer does not attach to the process. */
 bool is_left_alone(pid_t process);
 
-/** Says whether a user needs the tracer, and attaches or detaches it accordingly. Returns NULL, or the reason why it cannot attach. */
+/** Says whether a user needs the tracer, and attaches or detaches it accordingly. Returns nullptr, or the reason why it cannot attach. */
 const char *trace_for(enum trace_user user, bool is_needed);
 /** Traces the commands that run now, and all that start later. The tracer must be attached. */
-void trace_commands(void);
+void trace_commands();
 /** Traces a new child of the tracer, if the tracer is attached. Returns false and sets errno when it cannot. */
 bool trace_child(pid_t child);
 /** Stops all tracees until the tracer returns to its loop. Returns false if one does not stop within two seconds. */
-bool trace_stop_all(void);
+bool trace_stop_all();
 /** Makes all threads of the client stop soon. They then wait for as long as a failpoint holds them. */
-void trace_interrupt_client(void);
+void trace_interrupt_client();

@@ -31,7 +31,7 @@ struct point {
   /** The point was reached for `blocks` of the first blocks of one process. `last_block` is the number of the last of them. */
   uint8_t blocks, last_block;
 };
-_Static_assert(sizeof(struct point) == 24, "runtime/code/points.ts has the same layout");
+static_assert(sizeof(struct point) == 24, "runtime/code/points.ts has the same layout");
 
 static struct executable {
   struct point *points;
@@ -64,13 +64,13 @@ static uint8_t block;
 
 static struct image *find_image(pid_t process) {
   EACH_IMAGE if (image->process == process) return image;
-  return NULL;
+  return nullptr;
 }
 
 static int open_memory(pid_t process) { return open(problem("/proc/%d/mem", process), O_RDWR | O_CLOEXEC); }
 
 /** Makes the next step set the breakpoints that are wanted by then. */
-static void breakpoints_update(void) { EACH_IMAGE image->needs_update = true; }
+static void breakpoints_update() { EACH_IMAGE image->needs_update = true; }
 
 /** Resets the counts of the functions that are not regular yet. Otherwise one call in each of several processes would add up. */
 static void forget_blocks(const struct executable *program) {
@@ -87,19 +87,18 @@ void breakpoints_on_phase(bool has_changed) {
 }
 
 /** "code" begins to watch the client's code. Before the answer, the tracer sends a notice for each process that runs. */
-const char *code_request(const char *arguments) {
-  (void)arguments;
+const char *code_request(const char *) {
   const char *reason = trace_for(FOR_CODE, true);
   if (reason) return reason;
   is_watching = true;
   for (const struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++)
     if (is_of_client(tracee) && tracee->thread == tracee->process) send_notice("process %d", tracee->process);
-  return NULL;
+  return nullptr;
 }
 
 /** "program NUMBER TABLE" gives the table of a program. The numbers of programs begin at 0. */
 const char *program_request(const char *arguments) {
-  struct executable given = {0};
+  struct executable given = {};
   int number, length = 0;
   sscanf(arguments, "%d %n", &number, &length);
   if (length == 0 || number != program_count || number >= MAX_PROGRAMS) return "bad request";
@@ -107,11 +106,11 @@ const char *program_request(const char *arguments) {
   if (stat(arguments + length, &table) < 0) return problem("%s: %s", arguments + length, strerror(errno));
   given.count = table.st_size / sizeof *given.points;
   given.points = map_file(arguments + length, table.st_size);
-  given.failpoints = given.points ? calloc(given.count, sizeof *given.failpoints) : NULL;
+  given.failpoints = given.points ? calloc(given.count, sizeof *given.failpoints) : nullptr;
   if (!given.failpoints) return problem("%s: %s", arguments + length, strerror(errno));
   forget_blocks(&given);
   programs[program_count++] = given;
-  return NULL;
+  return nullptr;
 }
 
 /** "function SLOT PROGRAM POINT" lets a failpoint wait at a point. */
@@ -121,7 +120,7 @@ const char *function_request(const char *arguments) {
   if (slot >= MAX_FAILPOINTS || number >= (unsigned)program_count || index >= programs[number].count) return "bad request";
   programs[number].failpoints[index] |= 1 << slot;
   breakpoints_update();
-  return NULL;
+  return nullptr;
 }
 
 void breakpoints_forget(int slot) {
@@ -172,7 +171,7 @@ const char *continue_request(const char *arguments) {
     tracee->awaits_table_until = 0;
     if (has_table && is_of_client(tracee)) add_image(process, &programs[number], inode);
   }
-  return NULL;
+  return nullptr;
 }
 
 /** Returns whether reaching the point now would count for the present block. */

@@ -21,7 +21,7 @@ struct offsets {
 #define DECLARED(prefix, name) stub_##name[],
 #define LISTED(prefix, name) {#prefix #name, stub_##name, 0},
 /** The stub is the code that is copied into each process. It asks the kernel for the time, and adds the offset. */
-__attribute__((visibility("hidden"))) extern const char stub[], CLOCK_FUNCTIONS(DECLARED) stub_end[];
+[[gnu::visibility("hidden")]] extern const char stub[], CLOCK_FUNCTIONS(DECLARED) stub_end[];
 
 static struct function {
   const char *name, *replacement;
@@ -46,7 +46,7 @@ static bool has_skewed_any, has_missed_any;
 static char failed_write[128];
 
 /** Finds the clock functions and the place for the stub. Returns false when the kernel has no vDSO with these functions. */
-static bool find_functions(void) {
+static bool find_functions() {
   original = (const char *)getauxval(AT_SYSINFO_EHDR);
   if (!original) return false;
   const Elf64_Ehdr *header = (const Elf64_Ehdr *)original;
@@ -71,7 +71,7 @@ static uint64_t word_at(const char *bytes) {
   return word;
 }
 
-static bool has_offset(void) { return offset_us != 0 || ahead_us != 0; }
+static bool has_offset() { return offset_us != 0 || ahead_us != 0; }
 
 /** Returns the offset of this process. An exempt process is among the tracees if it is a command, or has a seccomp filter of ours. */
 static int64_t clock_offset_us(pid_t process) {
@@ -82,7 +82,7 @@ static int64_t clock_offset_us(pid_t process) {
 
 /** Returns the address of the vDSO of a stopped thread, or 0 if it must not be changed. `is_new` is true just after an exec. */
 static uint64_t find_vdso(pid_t thread, bool is_new) {
-  uint64_t entries[128] = {0}, of_node[128] = {0};
+  uint64_t entries[128] = {}, of_node[128] = {};
   read_text((char *)entries, sizeof entries, "/proc/%d/auxv", thread);
   read_text((char *)of_node, sizeof of_node, "/proc/%d/auxv", node);
   // The node gets no offset, and a child that has not called exec yet may share its memory.
@@ -132,7 +132,7 @@ static bool is_in_the_way(pid_t process, uint64_t vdso) {
 }
 
 /** Gives the offset to all processes. Returns false when it must be tried again. */
-static bool patch_all(void) {
+static bool patch_all() {
   if (!trace_stop_all()) return false;
   bool is_complete = true;
   for (const struct tracee *tracee = tracees; tracee < tracees + tracee_count; tracee++) {
@@ -198,8 +198,8 @@ static void set_offset(int64_t wanted_us) {
   failed_write[0] = '\0';
 }
 
-/** Returns NULL when the tracer can change clocks, or the reason why not. */
-static const char *attach(void) {
+/** Returns nullptr when the tracer can change clocks, or the reason why not. */
+static const char *attach() {
   if (!find_functions()) return "this kernel has no vDSO through which programs read the time; boot it without vdso=0";
   return trace_for(FOR_CLOCK, true);
 }
@@ -208,14 +208,14 @@ static const char *attach(void) {
 const char *ahead_request(const char *arguments) {
   double ahead_ms;
   if (sscanf(arguments, "%lf", &ahead_ms) != 1 || ahead_ms <= 0) return "invalid request";
-  const char *reason = has_offset() ? NULL : attach();
+  const char *reason = has_offset() ? nullptr : attach();
   if (reason) return reason;
   trace_commands();
   int64_t skew_us = offset_us - ahead_us;
   ahead_us = ahead_ms * 1e3;
   set_offset(ahead_us + skew_us);
   clock_step();
-  return failed_write[0] ? failed_write : NULL;
+  return failed_write[0] ? failed_write : nullptr;
 }
 
 /** "clock OFFSET_MS UNTIL". An offset of 0 ends the fault. If a write fails, all processes keep the offset that they had. */
@@ -223,7 +223,7 @@ const char *clock_request(const char *arguments) {
   double offset_ms, ends_at;
   if (sscanf(arguments, "%lf %lf", &offset_ms, &ends_at) != 2) return "invalid request";
   int64_t wanted = ahead_us + (int64_t)(offset_ms * 1e3);
-  const char *reason = wanted != 0 && !has_offset() ? attach() : NULL;
+  const char *reason = wanted != 0 && !has_offset() ? attach() : nullptr;
   if (reason) return reason;
   int64_t former_us = offset_us;
   double former_until = until;
@@ -231,7 +231,7 @@ const char *clock_request(const char *arguments) {
   until = ends_at;
   // The step runs now, so that the fault is in force before the answer. Only a process with a thread in the way waits for a retry.
   clock_step();
-  if (wanted == former_us || !failed_write[0]) return NULL;
+  if (wanted == former_us || !failed_write[0]) return nullptr;
   reason = problem("%s", failed_write);
   if (wanted == ahead_us) return reason;
   set_offset(former_us);
@@ -240,13 +240,12 @@ const char *clock_request(const char *arguments) {
 }
 
 /** "skewed" asks whether every process of the client has had the offset, from its start or from the last change on. */
-const char *skewed_request(const char *arguments) {
-  (void)arguments;
+const char *skewed_request(const char *) {
   if (failed_write[0]) return failed_write;
-  return has_skewed_any && !has_missed_any && !is_pending ? NULL : "not all processes have the offset";
+  return has_skewed_any && !has_missed_any && !is_pending ? nullptr : "not all processes have the offset";
 }
 
-double clock_step(void) {
+double clock_step() {
   if (offset_us != ahead_us && now_ms() >= until) set_offset(ahead_us);
   if (is_pending) {
     is_pending = !patch_all();

@@ -4,7 +4,7 @@
 const char *clock_request(const char *arguments);
 const char *ahead_request(const char *arguments);
 const char *skewed_request(const char *arguments);
-double clock_step(void);
+double clock_step();
 /** Returns whether the call with this number reads a clock. */
 bool is_clock_call(long number);
 /** Returns whether `clock_on_exit` adds an offset to the time that the tracee's call returns. */

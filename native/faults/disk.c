@@ -16,7 +16,7 @@ const char *disk_request(const char *arguments) {
   return reason;
 }
 
-double disk_step(void) {
+double disk_step() {
   if (until > now_ms()) return until;
   if (until != 0) trace_for(FOR_DISK, false);
   until = 0;
@@ -56,7 +56,7 @@ static bool maps_data;
 static void note_mapping(const struct tracee *tracee, struct mapping mapping) {
   char link[MAX_LINK];
   int file = open_as(tracee, AT_FDCWD, mapping.path, link);
-  maps_data |= data_path_of(link) != NULL;
+  maps_data |= data_path_of(link) != nullptr;
   close(file);
 }
 

@@ -47,11 +47,11 @@ const char *phase_request(const char *arguments) {
   phase = given;
   breakpoints_on_phase(has_changed);
   phase_began = now_ms();
-  return NULL;
+  return nullptr;
 }
 
 /** Traces the client for as long as a failpoint needs that. */
-static const char *update_tracing(void) {
+static const char *update_tracing() {
   bool is_armed = awaits_call = false;
   EACH_FAILPOINT {
     is_armed |= each->until != 0;
@@ -62,7 +62,7 @@ static const char *update_tracing(void) {
 
 /** "failpoint SLOT UNTIL HOLD_MS CALL IS_AFTER OCCURRENCE PHASE PATTERN". An end in the past removes it, and ends its hold. */
 const char *failpoint_request(const char *arguments) {
-  struct failpoint given = {0};
+  struct failpoint given = {};
   unsigned slot;
   int length = 0;
   sscanf(arguments, "%u %lf %lf %d %d %d %d %n", &slot, &given.until, &given.hold_ms, &given.call, &given.is_after,
@@ -70,7 +70,7 @@ const char *failpoint_request(const char *arguments) {
   if (length == 0 || slot >= MAX_FAILPOINTS || strlen(arguments + length) >= MAX_PATTERN) return "bad request";
   strcpy(given.pattern, arguments + length);
   breakpoints_forget(slot);
-  failpoints[slot] = given.until > now_ms() ? given : (struct failpoint){0};
+  failpoints[slot] = given.until > now_ms() ? given : (struct failpoint){};
   const char *reason = update_tracing();
   if (reason) failpoints[slot].until = 0;
   return reason;
@@ -88,7 +88,7 @@ const char *hold_request(const char *arguments) {
   unsigned slot = atoi(arguments);
   if (slot >= MAX_FAILPOINTS) return "bad request";
   hold(&failpoints[slot]);
-  return NULL;
+  return nullptr;
 }
 
 double failpoint_hold_end(const struct tracee *tracee) {
@@ -101,7 +101,7 @@ static bool is_due(const struct failpoint *failpoint, enum disk_call call) {
   return failpoint->calls_left > 0 && failpoint->call == call && (failpoint->phase == ANY_PHASE || failpoint->phase == phase);
 }
 
-double code_step(void) {
+double code_step() {
   unsigned slots = 0;
   EACH_FAILPOINT if (is_due(each, NO_CALL)) slots |= 1 << (each - failpoints);
   breakpoints_set_wanted(slots);
@@ -120,14 +120,14 @@ bool failpoint_on_trap(const struct tracee *tracee) {
   return true;
 }
 
-double failpoint_step(void) {
+double failpoint_step() {
   double next = INFINITY;
   EACH_FAILPOINT {
     if (each->until == 0) continue;
     double end = each->held_until ?: each->until;
     if (end > now_ms()) next = end < next ? end : next;
     else {
-      *each = (struct failpoint){0};
+      *each = (struct failpoint){};
       update_tracing();
     }
   }
@@ -148,7 +148,7 @@ static void copy_path(char copy[static MAX_PATTERN], const char *path, bool is_p
 
 static void count_call(enum disk_call call, const char *path) {
   char own[PATH_MAX + 16];
-  struct counted seen = {.phase = phase, .call = call}, *slot = NULL;
+  struct counted seen = {.phase = phase, .call = call}, *slot = nullptr;
   if (!counted && snprintf(own, sizeof own, "%sdisk-calls", own_folder)) counted = map_file(own, MAX_COUNTED * sizeof *counted);
   copy_path(seen.pattern, path, true);
   for (struct counted *each = counted; counted && each < counted + MAX_COUNTED; each++) {
@@ -166,7 +166,7 @@ static void count_call(enum disk_call call, const char *path) {
   if (slot) *slot = seen;
 }
 
-/** Returns the kind of the tracee's call. It sets `path` to the call's file, or to NULL if the call is not about the data. */
+/** Returns the kind of the tracee's call. It sets `path` to the call's file, or to nullptr if the call is not about the data. */
 static enum disk_call call_of(const struct tracee *tracee, const char **path) {
   char link[MAX_LINK];
   enum access access = access_of(tracee, link);

@@ -135,7 +135,7 @@ static bool write_filter(const struct tracee *tracee, uint64_t address) {
   struct program {
     struct sock_fprog head;
     struct sock_filter code[5 + CALL_COUNT * (5 + LOW_DESCRIPTORS)];
-  } program = {0};
+  } program = {};
   struct sock_filter *next = program.code;
   *next++ = LOAD(offsetof(struct seccomp_data, arch));
   *next++ = IF_EQUAL(ARCHITECTURE, 1, 0);

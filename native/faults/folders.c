@@ -48,12 +48,12 @@ static struct change *running;
 static bool frees_inode;
 static struct timespec committed_at;
 
-bool folders_open(void) { return (table = map_file(unsynced_path("folders"), sizeof *table)); }
+bool folders_open() { return (table = map_file(unsynced_path("folders"), sizeof *table)); }
 
-void folders_close(void) {
+void folders_close() {
   if (table) munmap(table, sizeof *table);
-  table = NULL;
-  running = NULL;
+  table = nullptr;
+  running = nullptr;
 }
 
 static const char *kept_path(uint64_t number) {
@@ -73,14 +73,14 @@ static void mark_deleted(uint64_t inode, uint64_t number) {
 static void release(struct change *change) {
   uint64_t number = __atomic_exchange_n(&change->number, 0, __ATOMIC_SEQ_CST);
   struct stat kept;
-  if (change == running) running = NULL;
+  if (change == running) running = nullptr;
   if (change->kind == CREATION || lstat(kept_path(number), &kept) < 0) return;
   if (kept.st_nlink == 1 && kept.st_ino == change->target.inode) mark_deleted(kept.st_ino, number);
   unlink(kept_path(number));
 }
 
 static struct change *find_oldest(ino_t folder) {
-  struct change *oldest = NULL;
+  struct change *oldest = nullptr;
   EACH_SLOT {
     bool is_in_folder = folder == ALL_FILES || each->target.folder == folder || each->source.folder == folder;
     if (each->number && is_in_folder && (!oldest || each->number < oldest->number)) oldest = each;
@@ -88,7 +88,7 @@ static struct change *find_oldest(ino_t folder) {
   return oldest;
 }
 
-void folders_commit(void) {
+void folders_commit() {
   table->committed = table->latest;
   // The times of files come from this clock.
   clock_gettime(CLOCK_REALTIME_COARSE, &committed_at);
@@ -120,9 +120,9 @@ void folders_sync_changed_by(pid_t process) {
   }
 }
 
-static struct change *take_slot(void) {
+static struct change *take_slot() {
   for (;;) {
-    struct change *slot = NULL;
+    struct change *slot = nullptr;
     uint64_t kept_bytes = 0;
     EACH_SLOT {
       if (each->number) kept_bytes += each->kept_bytes;
@@ -144,7 +144,7 @@ struct place {
 };
 
 static struct place find_place(const struct tracee *tracee, int base, uint64_t address) {
-  struct place place = {0};
+  struct place place = {};
   char path[PATH_MAX] = "", link[MAX_LINK];
   peek(tracee, address, path, sizeof path - 2);
   for (size_t end = strlen(path); end > 1 && path[end - 1] == '/';) path[--end] = '\0';
@@ -152,9 +152,9 @@ static struct place find_place(const struct tracee *tracee, int base, uint64_t a
   if (strlen(name) > NAME_MAX || !name[0] || strcmp(name, ".") == 0 || strcmp(name, "..") == 0) return place;
   strcpy(place.entry.name, name);
   strcpy(name, ".");
-  struct stat folder, file = {0};
+  struct stat folder, file = {};
   int opened = open_as(tracee, base, path, link);
-  const char *found = fstat(opened, &folder) == 0 ? path_in_data(link, &folder) : NULL;
+  const char *found = fstat(opened, &folder) == 0 ? path_in_data(link, &folder) : nullptr;
   fstatat(opened, place.entry.name, &file, AT_SYMLINK_NOFOLLOW);
   close(opened);
   if (found) snprintf(place.path, sizeof place.path, "%s/%s", found, place.entry.name);
@@ -189,12 +189,12 @@ static void record(struct tracee *tracee, enum kind kind, const struct place *ta
 
 void folders_before_creation(struct tracee *tracee, int base, uint64_t path) {
   struct place place = find_place(tracee, base, path);
-  if (!place.entry.inode) record(tracee, CREATION, &place, (struct entry){0});
+  if (!place.entry.inode) record(tracee, CREATION, &place, (struct entry){});
 }
 
 void folders_before_deletion(struct tracee *tracee, int base, uint64_t path) {
   struct place place = find_place(tracee, base, path);
-  if (place.entry.inode) record(tracee, DELETION, &place, (struct entry){0});
+  if (place.entry.inode) record(tracee, DELETION, &place, (struct entry){});
 }
 
 static bool is_exchange(const struct tracee *tracee) {
@@ -205,15 +205,15 @@ void folders_before_rename(struct tracee *tracee, int from_base, uint64_t from, 
   struct place source = find_place(tracee, from_base, from), target = find_place(tracee, to_base, to);
   if (source.entry.inode == target.entry.inode) return;
   if (target.entry.folder || !is_exchange(tracee)) record(tracee, RENAME, &target, source.entry);
-  if (source.entry.folder && !target.entry.folder) record(tracee, DELETION, &source, (struct entry){0});
+  if (source.entry.folder && !target.entry.folder) record(tracee, DELETION, &source, (struct entry){});
 }
 
 const char *renamed_path(const struct tracee *tracee) {
   static struct place target;
   if (tracee->call == SYS_rename) target = find_place(tracee, AT_FDCWD, tracee->arguments[1]);
   else if (tracee->call == SYS_renameat || tracee->call == SYS_renameat2) target = find_place(tracee, tracee->arguments[2], tracee->arguments[3]);
-  else return NULL;
-  return target.entry.folder ? target.path : NULL;
+  else return nullptr;
+  return target.entry.folder ? target.path : nullptr;
 }
 
 void folders_after_call(const struct tracee *tracee, int64_t result) {
@@ -224,5 +224,5 @@ void folders_after_call(const struct tracee *tracee, int64_t result) {
   // An undo would bring the folder back without its files.
   else if (is_folder && running->kind == DELETION && !is_rmdir) shadow_problem = "has moved a folder out of its data";
   else if ((is_folder || frees_inode) && !is_exchange(tracee)) mark_deleted(running->target.inode, running->number);
-  running = NULL;
+  running = nullptr;
 }

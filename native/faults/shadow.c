@@ -83,7 +83,7 @@ static void set_mark(struct shadow *shadow, uint64_t page, uint8_t mark) {
   if (mark == former || shadow_problem) return;
   if (page >= shadow->mark_count) {
     uint64_t added = page + PAGE_BYTES - shadow->mark_count;
-    uint8_t *marks = reserve(added) ? realloc(shadow->marks, shadow->mark_count + added) : NULL;
+    uint8_t *marks = reserve(added) ? realloc(shadow->marks, shadow->mark_count + added) : nullptr;
     if (!shadow_check(marks)) return;
     memset(marks + shadow->mark_count, UNSAVED, added);
     shadow->marks = marks;
@@ -103,14 +103,14 @@ static void unmark(struct shadow *shadow, uint64_t first, uint64_t end) {
 static void free_marks(struct shadow *shadow) {
   used_bytes -= shadow->mark_count + shadow->marked_pages * PAGE_BYTES;
   free(shadow->marks);
-  shadow->marks = NULL;
+  shadow->marks = nullptr;
   shadow->mark_count = shadow->marked_pages = 0;
 }
 
 /** Saves the present content of the page as what the disk has. */
 static void copy_page(struct shadow *shadow, uint64_t page) {
   static const char zeros[PAGE_BYTES];
-  char content[PAGE_BYTES] = {0}, saved[PAGE_BYTES];
+  char content[PAGE_BYTES] = {}, saved[PAGE_BYTES];
   off_t offset = page * PAGE_BYTES;
   if (shadow_problem || !shadow_check(pread(shadow->file, content, PAGE_BYTES, offset) >= 0)) return;
   if (memcmp(content, zeros, PAGE_BYTES) == 0) {
@@ -154,10 +154,10 @@ static void delete_shadow(struct shadow *shadow) {
   *shadow = shadows[--shadow_count];
 }
 
-void shadow_delete_all(void) {
+void shadow_delete_all() {
   while (shadow_count > 0) delete_shadow(&shadows[shadow_count - 1]);
   used_bytes = 0;
-  shadow_problem = NULL;
+  shadow_problem = nullptr;
 }
 
 static bool is_deleted(const struct shadow *shadow) {
@@ -167,7 +167,7 @@ static bool is_deleted(const struct shadow *shadow) {
   return !shadow->was_nameless || fcntl(shadow->file, F_SETLEASE, F_RDLCK) == 0 || errno != EAGAIN;
 }
 
-void shadow_delete_unused(void) {
+void shadow_delete_unused() {
   for (int index = shadow_count - 1; index >= 0; index--)
     if ((shadows[index].size == CLEAN && shadow_count > FEW_SHADOWS) || is_deleted(&shadows[index]))
       delete_shadow(&shadows[index]);
@@ -176,7 +176,7 @@ void shadow_delete_unused(void) {
 static struct shadow *find(const struct stat *file) {
   for (struct shadow *shadow = shadows; shadow < shadows + shadow_count; shadow++)
     if (shadow->inode == file->st_ino && shadow->device == file->st_dev) return shadow;
-  return NULL;
+  return nullptr;
 }
 
 bool has_shadow(const struct stat *file) { return find(file); }
@@ -191,7 +191,7 @@ enum file_state shadow_state(const struct stat *file) {
 
 /** Returns whether the file was created after that time. It has then only reused the inode of a file that had a shadow. */
 static bool is_younger(const char *path, double time) {
-  struct statx file = {0};
+  struct statx file = {};
   statx(AT_FDCWD, path, 0, STATX_BTIME, &file);
   return file.stx_btime.tv_sec * 1e3 + file.stx_btime.tv_nsec / 1000000 > time;
 }
@@ -222,7 +222,7 @@ static bool continue_shadow(const char *path, const struct stat *file) {
   return !shadow_check(shadow->file >= 0);
 }
 
-void shadow_continue_all(void) { each_data_file(continue_shadow); }
+void shadow_continue_all() { each_data_file(continue_shadow); }
 
 static bool copy_bytes(int source, const char *path) {
   int copy = open(path, O_WRONLY | O_CREAT | O_TRUNC, 0600);
@@ -260,15 +260,15 @@ bool shadow_copy_file(const char *from, const char *to) {
 /** Tells a file from O_TMPFILE, which the kernel calls "#INODE", from a deleted one, which can never get a name again. */
 static bool may_get_name(const char *link) {
   char path[PATH_MAX] = "";
-  const char *name = readlink(link, path, sizeof path - 1) > 0 ? strrchr(path, '/') : NULL;
+  const char *name = readlink(link, path, sizeof path - 1) > 0 ? strrchr(path, '/') : nullptr;
   return name && name[1] == '#';
 }
 
-/** Creates the shadow of a file. Returns NULL for a file that needs none, and after a failure. */
+/** Creates the shadow of a file. Returns nullptr for a file that needs none, and after a failure. */
 static struct shadow *add_shadow(const char *link, const struct stat *file) {
   if (shadow_count == MAX_SHADOWS || used_bytes > MAX_BYTES / 2) shadow_delete_unused();
   if (shadow_count == MAX_SHADOWS) shadow_problem = "has more than 4096 files with unsynced changes";
-  if (shadow_problem || (file->st_nlink == 0 && !may_get_name(link))) return NULL;
+  if (shadow_problem || (file->st_nlink == 0 && !may_get_name(link))) return nullptr;
   int opened = open(link, O_RDONLY | O_NONBLOCK);
   struct stat same;
   struct statvfs disk;
@@ -276,19 +276,19 @@ static struct shadow *add_shadow(const char *link, const struct stat *file) {
   if (opened < 0) shadow_check(errno == ENOENT || stat(link, &same) < 0);
   if (fstat(opened, &same) < 0 || same.st_ino != file->st_ino || fstatvfs(opened, &disk) < 0 || disk.f_flag & ST_SYNCHRONOUS) {
     close(opened);
-    return NULL;
+    return nullptr;
   }
   struct shadow *shadow = &shadows[shadow_count++];
   *shadow = (struct shadow){.device = file->st_dev, .inode = file->st_ino, .file = opened, .image = -1, .opened_at = now_ms(), .size = CLEAN};
   shadow->was_nameless = file->st_nlink == 0;
   shadow->index = open(path_of(shadow, ""), O_WRONLY | O_CREAT | O_TRUNC, 0600);
-  return shadow_check(shadow->index >= 0) ? shadow : NULL;
+  return shadow_check(shadow->index >= 0) ? shadow : nullptr;
 }
 
-/** Returns the shadow of a file that is about to change, or NULL. */
+/** Returns the shadow of a file that is about to change, or nullptr. */
 static struct shadow *begin_change(const char *link, const struct stat *file) {
   struct shadow *shadow = find(file) ?: add_shadow(link, file);
-  if (!shadow) return NULL;
+  if (!shadow) return nullptr;
   shadow->writer = writer;
   if (shadow->size != CLEAN && shadow->shortest <= (uint64_t)file->st_size) return shadow;
   if (shadow->size == CLEAN) shadow->size = file->st_size;

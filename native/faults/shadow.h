@@ -1,14 +1,14 @@
 #pragma once
 #include "../base/system.h"
 
-/** This says why the shadows are no longer right, or is NULL. Once it is set, they must be deleted before any tracee continues. */
+/** This says why the shadows are no longer right, or is nullptr. Once it is set, they must be deleted before any tracee continues. */
 extern const char *shadow_problem;
 /** Copies a file with its shadow. Returns false and sets errno when it cannot. */
 bool shadow_copy_file(const char *from, const char *to);
 /** Returns `has_succeeded`. The first failure becomes the `shadow_problem`, with the text of errno. */
 bool shadow_check(bool has_succeeded);
 /** Takes over the shadows that the node's last process has left. */
-void shadow_continue_all(void);
+void shadow_continue_all();
 bool has_shadow(const struct stat *file);
 /** A file is OVERWRITTEN if only bytes have changed for which the disk already has blocks. */
 enum file_state { UNCHANGED, OVERWRITTEN, REALLOCATED };
@@ -22,5 +22,5 @@ void shadow_sync(ino_t inode, uint64_t from, uint64_t to);
 /** Does the same for each whole file that this process was the last to change. */
 void shadow_sync_changed_by(pid_t process);
 /** Deletes the shadows of deleted files. If there are many shadows, it also deletes those of synced files. */
-void shadow_delete_unused(void);
-void shadow_delete_all(void);
+void shadow_delete_unused();
+void shadow_delete_all();

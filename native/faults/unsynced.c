@@ -37,14 +37,14 @@ static bool write_note(const char *name, const char *text) {
   return is_written;
 }
 
-static void stop_tracing(void) {
+static void stop_tracing() {
   shadow_delete_all();
   folders_close();
   is_filter_wanted = has_read_only_mapping = false;
   trace_for(FOR_UNSYNCED, false);
 }
 
-static void end_watch(void) {
+static void end_watch() {
   unlink(unsynced_path("since"));
   stop_tracing();
   DIR *folder = opendir(unsynced_path(""));
@@ -63,7 +63,7 @@ static void go_blind(const char *reason) {
   else end_watch();
 }
 
-static bool is_watching(void) { return until != 0 && !is_blind; }
+static bool is_watching() { return until != 0 && !is_blind; }
 
 /** Goes blind because a file of the thread in /proc could not be read, unless the thread or its descriptor is just gone. */
 static void on_unreadable(const struct tracee *tracee) {
@@ -183,7 +183,7 @@ static void on_truncate(const struct tracee *tracee, const char *link, uint64_t 
 static void on_clone(const struct tracee *tracee) {
   char link[MAX_LINK];
   struct stat file;
-  struct { uint64_t source, source_offset, length, offset; } range = {0};
+  struct { uint64_t source, source_offset, length, offset; } range = {};
   snprintf(link, sizeof link, "/proc/%d/fd/%d", tracee->thread, (int)tracee->arguments[0]);
   if ((uint32_t)tracee->arguments[1] == CLONE_RANGE) peek(tracee, tracee->arguments[2], &range, sizeof range);
   bool has_end = range.length > 0 && range.length <= TO_THE_END - range.offset;
@@ -222,7 +222,7 @@ static void on_sync(const struct tracee *tracee, const char *link) {
   // The descriptor may have come through a socket.
   filter_add_file(tracee, (int)tracee->arguments[0]);
   if (is_futile_sync(link)) return;
-  struct stat file = {0};
+  struct stat file = {};
   if (is_file(tracee, link, &file)) {
     // ext4 commits its journal if the inode has changed. For `fdatasync`, the times of the file do not count.
     enum file_state state = shadow_state(&file);
@@ -232,7 +232,7 @@ static void on_sync(const struct tracee *tracee, const char *link) {
   } else if (S_ISDIR(file.st_mode)) folders_sync(file.st_ino);
 }
 
-static void sync_all(void) {
+static void sync_all() {
   shadow_sync(ALL_FILES, 0, TO_THE_END);
   folders_sync(ALL_FILES);
 }
@@ -254,8 +254,7 @@ static void watch_as_writable(const struct tracee *tracee, struct mapping mappin
   watch_mapping(tracee, mapping);
 }
 
-static void sync_mapping(const struct tracee *tracee, struct mapping mapping) {
-  (void)tracee;
+static void sync_mapping(const struct tracee *, struct mapping mapping) {
   struct stat file;
   folders_commit();
   shadow_sync(mapping.inode, mapping.from, mapping.to);
@@ -271,7 +270,7 @@ enum { REQUESTS_OFFSET = 0x10000000, REQUEST_BYTES = 64, EPOLL_OPERATION = 29 };
 /** Returns the number after a label in the text of an fdinfo, or 0. */
 static uint64_t info_number(const char *info, const char *label) {
   const char *found = strstr(info, label);
-  return found ? strtoull(found + strlen(label), NULL, 0) : 0;
+  return found ? strtoull(found + strlen(label), nullptr, 0) : 0;
 }
 
 /** Returns the address at which the thread has mapped the requests of a ring, or 0. It remembers the last rings. */
@@ -424,7 +423,7 @@ void unsynced_before_call(struct tracee *tracee) {
 }
 
 /** Finds the mappings and the rings through which a process can change a file without a further call. All tracees must be stopped. */
-static void inspect_tracees(void) {
+static void inspect_tracees() {
   for (const struct tracee *tracee = tracees; tracee < tracees + tracee_count && is_watching(); tracee++) {
     if (!is_target(tracee)) continue;
     writer = tracee->process;
@@ -438,20 +437,20 @@ static void inspect_tracees(void) {
 }
 
 /** Notes when the watch began. If the node's last process has begun it, that time stays. Returns false on failure. */
-static bool note_beginning(void) {
+static bool note_beginning() {
   char now[32];
   snprintf(now, sizeof now, "%.0f", now_ms());
   unlink(unsynced_path("settled"));
   return access(unsynced_path("since"), F_OK) == 0 || write_note("since", now);
 }
 
-static const char *begin_watch(void) {
+static const char *begin_watch() {
   struct rlimit files;
   if (getrlimit(RLIMIT_NOFILE, &files) == 0) setrlimit(RLIMIT_NOFILE, &(struct rlimit){files.rlim_max, files.rlim_max});
   // The watch of the last process may have left the folder.
   mkdir(unsynced_path(""), 0700);
   is_blind = access(unsynced_path("blind"), F_OK) == 0;
-  if (is_blind) return NULL;
+  if (is_blind) return nullptr;
   const char *reason = trace_for(FOR_UNSYNCED, true);
   if (reason) return reason;
   // All threads have to stop once, because a synchronous write that is already under way would not be seen.
@@ -460,7 +459,7 @@ static const char *begin_watch(void) {
   is_filter_wanted = true;
   shadow_continue_all();
   inspect_tracees();
-  return NULL;
+  return nullptr;
 }
 
 /** "unsynced UNTIL" begins or extends the watch, and a time in the past ends it. The folder of the shadows exists while the watch lasts. */
@@ -468,18 +467,17 @@ const char *unsynced_request(const char *arguments) {
   bool begins = until == 0;
   until = atof(arguments);
   bool is_over = until <= now_ms();
-  const char *reason = begins && !is_over ? begin_watch() : NULL;
+  const char *reason = begins && !is_over ? begin_watch() : nullptr;
   if (is_over || reason) end_watch();
   else shadow_delete_unused();
   return reason;
 }
 
 /** "synced" makes all that was written so far count as being on the disk. */
-const char *synced_request(const char *arguments) {
-  (void)arguments;
+const char *synced_request(const char *) {
   if (is_watching()) sync_all();
   if (shadow_problem) go_blind(shadow_problem);
-  return NULL;
+  return nullptr;
 }
 
 /**
@@ -488,7 +486,7 @@ const char *synced_request(const char *arguments) {
  */
 const char *preparing_request(const char *arguments) {
   is_preparing = arguments[0] == '1';
-  return NULL;
+  return nullptr;
 }
 
 static void sync_changed_by(pid_t process) {
@@ -504,7 +502,7 @@ void unsynced_after_program(pid_t process, bool is_exec) {
   if (shadow_problem) go_blind(shadow_problem);
 }
 
-double unsynced_step(void) {
+double unsynced_step() {
   if (now_ms() > cleaned_at + CLEAN_EVERY_MS) {
     shadow_delete_unused();
     cleaned_at = now_ms();
