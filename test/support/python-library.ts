@@ -7,7 +7,7 @@ import { createOnce } from '../../foundation/exclusively.ts'
 import { cacheFolder } from '../../foundation/programs/cache-folder.ts'
 import type { FoundTool } from '../../foundation/programs/go-tool.ts'
 
-const versions = { websockets: '17.4', 'grpcio-tools': '1.86.0', antithesis: '0.4.0' } as const
+const versions = { websockets: '17.4', 'grpcio-tools': '1.86.1', antithesis: '0.4.0' } as const
 export type PythonLibrary = keyof typeof versions
 
 /** Several times what a slow package registry needs. */
