@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 
-/** Returns a version such as `go1.26.8`; null without Go. */
+/** Returns a version such as `go1.27.5`; null without Go. */
 export async function goVersion(): Promise<string | null> {
   const answer = await promisify(execFile)('go', ['env', 'GOVERSION']).catch(() => null)
   return answer?.stdout.trim() ?? null

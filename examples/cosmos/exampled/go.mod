@@ -1,6 +1,6 @@
 module example.org/exampled
 
-go 1.26.5
+go 1.27
 
 require (
 	cosmossdk.io/api v1.1.0

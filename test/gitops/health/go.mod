@@ -1,6 +1,6 @@
 module trellis.dev/health
 
-go 1.26.0
+go 1.27
 
 require (
 	github.com/fluxcd/cli-utils v1.2.0

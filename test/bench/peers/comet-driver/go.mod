@@ -1,6 +1,6 @@
 module comet-driver
 
-go 1.25
+go 1.27
 
 require github.com/cometbft/cometbft v0.38.26
 

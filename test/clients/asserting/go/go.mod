@@ -1,5 +1,5 @@
 module asserting
 
-go 1.24.0
+go 1.27
 
 require github.com/antithesishq/antithesis-sdk-go v0.9.0
