@@ -41,13 +41,18 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version-file: test/cluster/kube/go.mod
+          go-version: '1.27'
           cache: false
       - uses: dtolnay/rust-toolchain@stable
         if: env.IS_FULL == 'true'
+      # The versions in Debian 12 are too old.
       - uses: mamba-org/setup-micromamba@v2
+        id: languages
         with:
           init-shell: none
+          environment-name: languages
+          create-args: gcc=16 gxx=16 python=3.15 pip openjdk=25
+      - run: echo "${{ steps.languages.outputs.environment-path }}/bin" >> "$GITHUB_PATH"
       - name: Restore the clients and tools that Go has built
         uses: actions/cache@v4
         with:
@@ -83,8 +88,14 @@ jobs:
           package-manager-cache: false
       - run: npm run demo
       - run: npm test
+      - uses: mamba-org/setup-micromamba@v2
+        if: runner.os == 'Linux'
+        with:
+          environment-name: compiler
+          create-args: gcc=16
       - name: Test the tracer
         if: runner.os == 'Linux'
+        shell: bash -el {0}
         run: npx vitest run test/process/native- --tags-filter '!full'
 
   action:
