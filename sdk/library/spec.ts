@@ -151,6 +151,8 @@ export interface TestnetDocument {
     }
     /**
      * The blockchain: its protocol, block interval, finality and genesis. It cannot change in a live testnet.
+     *
+     * @default {}
      */
     chain?: {
       /**
@@ -171,33 +173,46 @@ export interface TestnetDocument {
       blockInterval?: string
       /**
        * How many blocks and votes finality needs.
+       *
+       * @default {}
        */
       finality?: {
         /**
          * Number of blocks from one checkpoint to the next. With `api: beacon`, the slots of an epoch. Default: `8`. From 1 to 1024.
+         *
+         * @default 8
          */
         checkpointInterval?: number
         /**
          * Share of the validators' weight whose votes justify a checkpoint. `2/3` is safe while less than a third of the weight is faulty. With `1/2` or less, the sides of a partition can finalize conflicting blocks. Use that for experiments with `expect: apart`. With `protocol: exec` the field changes nothing in your chain, and tells the verdict which quorum it has. There `1/2` means more than half, as in Raft. Default: `2/3`. A fraction, at most `1/1`.
+         *
+         * @default "2/3"
          */
         quorum?: string
       }
       /**
        * The first block, and the accounts that it funds.
+       *
+       * @default {}
        */
       genesis?: {
         /**
          * Timestamp of the genesis block, in UTC. It is not the start of the testnet, so the same file always gives the same genesis. Default: `2026-01-01T00:00:00Z`. A time, such as `2026-01-01T00:00:00Z`. At most 32 characters.
+         *
+         * @default "2026-01-01T00:00:00Z"
          */
         time?: string
         /**
          * Initial balance of each account that Trellis funds on its own chain: for load, runs and applications. Default: `1000000000`. At least 0.
+         *
+         * @default 1000000000
          */
         balance?: number
         /**
          * Further funded accounts on Trellis' own chain, for your own transactions. At most 4096 items.
          *
          * @maxItems 4096
+         * @default []
          */
         accounts?: {
           /**
@@ -411,23 +426,33 @@ export interface TestnetDocument {
       periods?: 'usual' | 'short'
       /**
        * Maximum size of a block. geth needs at least 512KiB. Default: `1MiB`. A size, from `1KiB` to `4MiB`.
+       *
+       * @default "1MiB"
        */
       maxBlockBytes?: number | string
     }
     /**
      * How the nodes are connected, and what the links between them are like.
+     *
+     * @default {}
      */
     network?: {
       /**
        * The protocols by which Trellis' own nodes find each other and spread blocks, votes and transactions (docs/how-it-works/built-in-node.md). Default: `gossipsub`.
+       *
+       * @default "gossipsub"
        */
       stack?: 'gossipsub' | 'websocket' | 'casper' | 'kademlia'
       /**
        * Which nodes are connected to each other.
+       *
+       * @default {}
        */
       topology?: {
         /**
          * `discovered`: nodes find each other through a group of role `bootstrap`. Clients of other projects without such a group get `full`. The other shapes give each node fixed peers. `full`: all others. `ring`: its two neighbours. `star`: the first node. `random`: at least `degree` others. `full` and `star` allow 65 nodes. Default: `discovered`.
+         *
+         * @default "discovered"
          */
         shape?: 'discovered' | 'full' | 'ring' | 'star' | 'random'
         /**
@@ -439,6 +464,7 @@ export interface TestnetDocument {
        * Where the nodes are. Two regions need coordinates, or a delay in `links`. Default: one region, named `default`. At most 64 items.
        *
        * @maxItems 64
+       * @default []
        */
       regions?: {
         /**
@@ -528,6 +554,7 @@ export interface TestnetDocument {
        * Permanent delay, jitter, loss and bandwidth of the links between nodes. Faults add to them. At most 4096 items.
        *
        * @maxItems 4096
+       * @default []
        */
       links?: {
         /**
@@ -650,10 +677,14 @@ export interface TestnetDocument {
       casper?: {
         /**
          * A node stops offering an item when this many peers have taken it. The hub of a `star` offers it to all its peers. Default: `3`. From 1 to 32.
+         *
+         * @default 3
          */
         infectionTarget?: number
         /**
          * A node stops offering an item when this share of the peers that it contacted already had it. Default: `80%`. A percentage, at most `99%`.
+         *
+         * @default "80%"
          */
         saturation?: string
       }
@@ -663,20 +694,28 @@ export interface TestnetDocument {
       kademlia?: {
         /**
          * Number of peers in each bucket of the routing table: Kademlia's k. Default: `20`. From 1 to 64.
+         *
+         * @default 20
          */
         bucketSize?: number
         /**
          * Number of peers without an item to which a node tries to relay it. The hub of a `star` relays it to all its peers. Default: `5`. From 1 to 32.
+         *
+         * @default 5
          */
         relayFactor?: number
         /**
          * A node stops offering an item when this share of the peers that it contacted already had it. Default: `80%`. A percentage, at most `99%`.
+         *
+         * @default "80%"
          */
         relaySaturation?: string
       }
     }
     /**
      * Settings of all nodes. A group overrides them field by field, and its `overrides` do so for single nodes.
+     *
+     * @default {}
      */
     defaults?: {
       /**
@@ -725,6 +764,8 @@ export interface TestnetDocument {
       role: 'bootstrap' | 'validator' | 'miner' | 'full' | 'light' | 'load' | 'attacker' | 'twin'
       /**
        * Number of nodes. All groups together may have 5000. With `pods`: the least number of pods. Default: `1`. From 1 to 5000.
+       *
+       * @default 1
        */
       count?: number
       /**
@@ -1631,16 +1672,21 @@ export interface TestnetDocument {
              * Further arguments, after those of the preset or of `exec.command`. The arguments, `env` and `files` may contain the placeholders of `exec.command`. At most 64 items.
              *
              * @maxItems 64
+             * @default []
              */
             args?: string[]
             /**
              * Environment variables of the client.
+             *
+             * @default {}
              */
             env?: {
               [k: string]: string
             }
             /**
              * Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset or of the setup.
+             *
+             * @default {}
              */
             files?: {
               [k: string]:
@@ -1802,6 +1848,7 @@ export interface TestnetDocument {
        * Settings of single nodes. They override the group's. At most 1024 items.
        *
        * @maxItems 1024
+       * @default []
        */
       overrides?: {
         /**
@@ -2128,14 +2175,20 @@ export interface TestnetDocument {
     load?: {
       /**
        * Transactions per second in the whole testnet; `0` turns the workload off. With a group of role `load`, its nodes get this rate, and in a run the others get the default workload. Default: `10`. From 0 to 100000.
+       *
+       * @default 10
        */
       rate?: number
       /**
        * Size of the data that each transaction carries. A transaction must fit into a block. Default: `128B`. A size, at most `64KiB`.
+       *
+       * @default "128B"
        */
       payload?: number | string
       /**
        * Number of accounts from which each load node sends between runs. Default: `32`. From 1 to 4096.
+       *
+       * @default 32
        */
       accounts?: number
       /**
@@ -2144,6 +2197,8 @@ export interface TestnetDocument {
       limit?: {
         /**
          * Maximum number of transactions. Default: `10000`. From 1 to 1000000000.
+         *
+         * @default 10000
          */
         transactions?: number
         /**
@@ -2310,10 +2365,14 @@ export interface TestnetDocument {
             }
             /**
              * Share of the runs that get one of the alternatives. Default: `50%`. A percentage, at most `100%`.
+             *
+             * @default "50%"
              */
             share?: string
             /**
              * Which nodes get the chosen alternative. With `some` only a random part does, for example to mix two versions. Trellis may split a group for that. With `late` only the groups that have `joins` do. Default: `all`.
+             *
+             * @default "all"
              */
             nodes?: 'all' | 'some' | 'late'
             /**
@@ -2324,6 +2383,8 @@ export interface TestnetDocument {
     }
     /**
      * On Kubernetes: `true` stops all nodes and keeps their volumes, and `false` continues the same chain. `trellis up` on one machine refuses `true`; use `trellis down --keep-data` there. Default: `false`.
+     *
+     * @default false
      */
     suspend?: boolean
     /**
@@ -2957,14 +3018,20 @@ export interface ExperimentDocument {
     duration?: string
     /**
      * What must hold before the first fault: all nodes follow one growing chain.
+     *
+     * @default {}
      */
     steadyState?: {
       /**
        * How long to wait for the steady state. If it is not reached, no fault is injected and the run is inconclusive. On Kubernetes the time in which the nodes start does not count. Default: `60s`. A duration, from `1s` to `1h`.
+       *
+       * @default "60s"
        */
       within?: string
       /**
        * Number of consecutive samples in which all nodes must agree while the chain grows. Nodes are usually sampled twice a second. Default: `6`. From 2 to 100.
+       *
+       * @default 6
        */
       samples?: number
       /**
@@ -3080,6 +3147,8 @@ export interface ExperimentDocument {
         every?: string
         /**
          * `new`: the seed chooses the nodes and sides again for each repetition. `same`: it chooses once. Default: `new`.
+         *
+         * @default "new"
          */
         targets?: 'new' | 'same'
       }
@@ -3154,6 +3223,8 @@ export interface ExperimentDocument {
         shape: 'halves' | 'random-halves' | 'isolate' | 'minority-third' | 'bridge' | 'majorities-ring' | 'groups'
         /**
          * Which traffic of the first side is dropped: what it would receive (`in`), what it sends (`out`), or `both`. One direction needs exactly two sides. Default: `both`.
+         *
+         * @default "both"
          */
         direction?: 'both' | 'in' | 'out'
         /**
@@ -3174,14 +3245,20 @@ export interface ExperimentDocument {
       kill?: {
         /**
          * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
+         *
+         * @default "0s"
          */
         stagger?: string
         /**
          * `process`: kills the process and keeps its pod. `pod`, on Kubernetes only: deletes the pod, which Kubernetes replaces immediately. Default: `process`.
+         *
+         * @default "process"
          */
         how?: 'process' | 'pod'
         /**
          * The node comes back without its chain and has to sync again. Needs a `duration`. Default: `false`.
+         *
+         * @default false
          */
         wipe?: boolean
       }
@@ -3191,6 +3268,8 @@ export interface ExperimentDocument {
       restart?: {
         /**
          * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
+         *
+         * @default "0s"
          */
         stagger?: string
         /**
@@ -3230,6 +3309,8 @@ export interface ExperimentDocument {
       pause?: {
         /**
          * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
+         *
+         * @default "0s"
          */
         stagger?: string
       }
@@ -3239,6 +3320,8 @@ export interface ExperimentDocument {
       powerLoss?: {
         /**
          * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
+         *
+         * @default "0s"
          */
         stagger?: string
         /**
@@ -3280,6 +3363,8 @@ export interface ExperimentDocument {
           how: 'flip' | 'truncate'
           /**
            * Where in the file that byte is: `0%` is the first, and `100%` the last. Default: `50%`. A percentage, at most `100%`.
+           *
+           * @default "50%"
            */
           at?: string
         }
@@ -3316,14 +3401,20 @@ export interface ExperimentDocument {
         delay: string
         /**
          * Standard deviation of the delay. Default: `0ms`. A duration, from `0ms` to `60s`.
+         *
+         * @default "0ms"
          */
         jitter?: string
         /**
          * How much a packet's jitter depends on that of the previous packet. Default: `0%`. A percentage, at most `100%`.
+         *
+         * @default "0%"
          */
         correlation?: string
         /**
          * Share of the packets that skip the delay and overtake others. TCP still delivers the bytes in order. Default: `0%`. A percentage, at most `50%`.
+         *
+         * @default "0%"
          */
         reordering?: string
       }
@@ -3380,10 +3471,14 @@ export interface ExperimentDocument {
         with?: string[]
         /**
          * How long the twins still run after the partition, so that nodes hear both copies. Default: `5s`. A duration, at most `1h`.
+         *
+         * @default "5s"
          */
         together?: string
         /**
          * Time limit for the twins to start and follow the chain. The partition begins when they do. Default: `2m`. A duration, from `1s` to `1h`.
+         *
+         * @default "2m"
          */
         catchUpWithin?: string
       }
@@ -3401,10 +3496,14 @@ export interface ExperimentDocument {
         tactic?: 'free-transactions' | 'half-open' | 'slow-reads' | 'degrade' | 'double-sign' | 'always-new'
         /**
          * For a `flood`: requests, transactions or connections per second from each identity to each victim. Default: `100`. From 1 to 1000.
+         *
+         * @default 100
          */
         requestsPerSecond?: number
         /**
          * Longest time for which a victim may be off the honest chain. Default: `20s`. A duration, from `1s` to `1h`.
+         *
+         * @default "20s"
          */
         recoverWithin?: string
         /**
@@ -3422,6 +3521,8 @@ export interface ExperimentDocument {
       replace?: {
         /**
          * Time from one target to the next, for a rolling fault. Each target has the fault for the whole `duration`. Default: `0s`. A duration, at most `1h`.
+         *
+         * @default "0s"
          */
         stagger?: string
         /**
@@ -3516,6 +3617,8 @@ export interface ExperimentDocument {
         image?: string
         /**
          * After this time the command and all its processes are killed, and the run is inconclusive. Default: `60s`. A duration, from `100ms` to `1h`.
+         *
+         * @default "60s"
          */
         timeout?: string
       }
@@ -3778,15 +3881,21 @@ export interface ExperimentDocument {
       image?: string
       /**
        * How long the run waits for the first operation of the program, and for its first one after the faults. Default: `60s`. A duration, from `100ms` to `1h`.
+       *
+       * @default "60s"
        */
       timeout?: string
     }
     /**
      * The outcome that passes. `healed`: all nodes follow one chain again. `apart`: the sides of a partition finalize different blocks, and each keeps its own chain. Default: `healed`.
+     *
+     * @default "healed"
      */
     expect?: 'healed' | 'apart'
     /**
      * What must hold after the faults (docs/how-it-works/verdicts.md).
+     *
+     * @default {}
      */
     heal?: {
       /**
@@ -3799,6 +3908,8 @@ export interface ExperimentDocument {
       mayGrow?: boolean
       /**
        * Number of consecutive samples in which all nodes must agree before the network counts as healed. Default: `4`. From 2 to 100.
+       *
+       * @default 4
        */
       samples?: number
       /**
@@ -3807,6 +3918,8 @@ export interface ExperimentDocument {
       lostTransactions?: number
       /**
        * Maximum number of blocks that all nodes may lose in a crash or a deep reorg. Default: `0`. From 0 to 1000000.
+       *
+       * @default 0
        */
       lostBlocks?: number
       /**
@@ -3819,14 +3932,20 @@ export interface ExperimentDocument {
       validators?: {
         /**
          * A validator leaves the set, other than by a jailing that a fault and the calendar's `signing-window` explain. With `forbidden` the run fails if that happens, with `expected` if it does not. Default: `forbidden`.
+         *
+         * @default "forbidden"
          */
         leave?: 'forbidden' | 'allowed' | 'expected'
         /**
          * A validator joins the set. With `forbidden` the run fails if that happens, with `expected` if it does not. Default: `allowed`.
+         *
+         * @default "allowed"
          */
         join?: 'forbidden' | 'allowed' | 'expected'
         /**
          * A validator stays in the set with less weight, for example after slashing. With `forbidden` the run fails if that happens, with `expected` if it does not. Default: `allowed`.
+         *
+         * @default "allowed"
          */
         loseWeight?: 'forbidden' | 'allowed' | 'expected'
       }
@@ -3837,10 +3956,14 @@ export interface ExperimentDocument {
     }
     /**
      * What injects link faults. `kernel`: packet rules, which in a cluster need net agents (docs/guides/kubernetes/real-packets.md). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`.
+     *
+     * @default "auto"
      */
     injector?: 'auto' | 'kernel' | 'userspace'
     /**
      * What happens if another experiment is running on the testnet. `refuse`: this one does not run. `queue`: it waits for its turn. Default: `refuse`.
+     *
+     * @default "refuse"
      */
     whenBusy?: 'refuse' | 'queue'
     /**
@@ -3853,6 +3976,8 @@ export interface ExperimentDocument {
       cron: string
       /**
        * The IANA time zone in which `cron` is read. Default: `UTC`. For example `Europe/Berlin`. At most 64 characters.
+       *
+       * @default "UTC"
        */
       timeZone?: string
     }
@@ -3876,10 +4001,14 @@ export interface ExperimentDocument {
     }
     /**
      * On Kubernetes: the number of finished runs of a `schedule`, `repeat` or `variations` to keep. At least one run of each combination is kept. Default: `10`. From 1 to 100.
+     *
+     * @default 10
      */
     keep?: number
     /**
      * On Kubernetes: set it to `true` to lift all faults immediately and end the run. This cannot be undone. Without a `schedule` no other field can change. On one machine use `trellis chaos abort`. Default: `false`.
+     *
+     * @default false
      */
     abort?: boolean
   }
