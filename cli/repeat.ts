@@ -37,7 +37,7 @@ export async function showListing<T>(
     }
     const isDrawn = (format === 'table' || format === 'wide') && terminal.rows !== undefined
     const print = isDrawn ? redrawingPrinter(terminal) : appendingPrinter(terminal)
-    for (let listing: Listing<T> | undefined = first; ; ) {
+    for (let listing: Listing<T> | undefined = first; ;) {
       if (listing) print(listingLines(listing, format, true), listing.notes)
       await pause(POLL_EVERY_MS, stop)
       if (stop.aborted) return

@@ -42,7 +42,7 @@ export async function runSoak(
   if (request.script) throw new UsageError('a soak test chooses its own faults, so it takes no script', 'remove `soak`')
   const subject = { experiment: request.experiment, testnet: request.testnet, world: world.world }
   let state = beginSoak(subject, Date.now())
-  for (let roundsAfterEnd = 0; goesOn(state, Date.now(), roundsAfterEnd); ) {
+  for (let roundsAfterEnd = 0; goesOn(state, Date.now(), roundsAfterEnd);) {
     const folder = await world.keep(judgeSoak(state, Date.now(), true))
     if (Date.now() >= state.startedAt + state.plannedMs) roundsAfterEnd++
     const round = planRound(subject, state, Date.now())

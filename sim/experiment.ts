@@ -111,7 +111,7 @@ function targetOf(world: World, job: SimulationJob): ChaosTarget {
 /** Waits until the node answers that it is ready. @throws NodeNotReady */
 async function ready({ name, statusUrl }: NodeEndpoint): Promise<void> {
   const limits = { withinMs: READY_WITHIN_MS, maxBytes: 65_536 }
-  for (const deadline = Date.now() + READY_WITHIN_MS; Date.now() < deadline; ) {
+  for (const deadline = Date.now() + READY_WITHIN_MS; Date.now() < deadline;) {
     const answer = await simulatedRequest(`${statusUrl}/readyz`, limits).catch(() => undefined)
     if (answer?.status === 200) return
     await pause(POLL_EVERY_MS)

@@ -31,7 +31,7 @@ export class SlowStart {
   /** Returns when the bytes that are written at `now` leave, behind all earlier ones. */
   send(bytes: number, now: number): Flight[] {
     const flights: Flight[] = []
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       const acknowledgedAt = this.#roundBeganAt + this.#roundTripMs
       const at = Math.max(now, this.#sentInRound < this.#windowBytes ? this.#lastAt : acknowledgedAt)
       if (at >= acknowledgedAt) this.#beginRound(at)

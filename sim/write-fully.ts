@@ -9,7 +9,7 @@ const neverNotified = new Int32Array(new SharedArrayBuffer(4))
  */
 export function writeFully(fd: number, text: string): void {
   const bytes = Buffer.from(text)
-  for (let written = 0; written < bytes.length; )
+  for (let written = 0; written < bytes.length;)
     try {
       written += writeSync(fd, bytes, written)
     } catch (error) {

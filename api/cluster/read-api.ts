@@ -33,15 +33,7 @@ export interface TestnetView {
  * - `silent`: it runs and does not answer.
  */
 export type NodeViewState =
-  | 'not-joined'
-  | 'pending'
-  | 'starting'
-  | 'ready'
-  | 'unable'
-  | 'waiting'
-  | 'failed'
-  | 'stopped'
-  | 'silent'
+  'not-joined' | 'pending' | 'starting' | 'ready' | 'unable' | 'waiting' | 'failed' | 'stopped' | 'silent'
 
 export interface NodeView extends Pick<NodeStatus, 'closedPorts' | 'parameters' | 'consensus'> {
   readonly name: string

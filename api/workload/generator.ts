@@ -9,12 +9,7 @@
 import type { WalletPreparation } from './preparation.ts'
 
 export type DraftValue =
-  | string
-  | number
-  | boolean
-  | null
-  | readonly DraftValue[]
-  | { readonly [field: string]: DraftValue }
+  string | number | boolean | null | readonly DraftValue[] | { readonly [field: string]: DraftValue }
 
 /**
  * A transaction before it is signed, or a query. People can read it, and an experiment can list it to send it again on

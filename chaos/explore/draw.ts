@@ -109,7 +109,7 @@ export function drawFaults(
   const swarmKinds = kinds.filter(kind => kind === last.kind || chance.is(0.5))
   const swarm = deckOf(swarmKinds)
   const chosen = [last]
-  for (const count = chance.pick(FAULT_COUNTS); faultsIn(chosen) < count; )
+  for (const count = chance.pick(FAULT_COUNTS); faultsIn(chosen) < count;)
     chosen.unshift(chance.pick(swarm.filter(variant => faultsIn([variant, ...chosen]) <= count)))
   const placed = schedule(chosen, space, chance)
   const faults = placed.map(({ fault }) => fault)

@@ -7,8 +7,7 @@ import type { LifeThemeName } from '../../api/results/search.ts'
 
 /** `turn` counts the earlier runs of the same theme, and `number` the earlier ordinary runs. */
 export type PlaceInSearch =
-  | { readonly theme: LifeThemeName | 'transactions' | 'functions'; readonly turn: number }
-  | { readonly number: number }
+  { readonly theme: LifeThemeName | 'transactions' | 'functions'; readonly turn: number } | { readonly number: number }
 
 /** After its first run, a theme gets one more for about this many ordinary runs. */
 const ORDINARY_RUNS = 6

@@ -411,7 +411,7 @@ export class Workload {
 
   /** Prepares the chain again if the accounts have lost their funds, as in a crash that took the newest blocks. */
   async #keepFunded(signal: AbortSignal): Promise<void> {
-    for (let turn = 0; this.#traffic && !this.#stopped && !signal.aborted; ) {
+    for (let turn = 0; this.#traffic && !this.#stopped && !signal.aborted;) {
       this.#hasSent = false
       await pause(REFRESH_MS, signal)
       const nodes = this.#findNodes().filter(node => canSend(node) && node.isCurrent && node.terms.accounts > 0)

@@ -69,7 +69,7 @@ export function beaconApi({ config, peerAt }: BeaconApiParts): ChainApi {
   /** Counts this block and its ancestors, down to a known one or to the genesis. Returns the new ones, lowest first. */
   async function countUpTo(newest: BeaconHeader, onAnswer: () => void): Promise<CountedBlock[]> {
     const unknown: BeaconHeader[] = []
-    for (let next = newest; next.header.message.slot > 0 && !known.get(next.root); ) {
+    for (let next = newest; next.header.message.slot > 0 && !known.get(next.root);) {
       if (unknown.push(next) > MAX_COUNTED_BLOCKS)
         throw new Error(`its height is unknown: it has more than ${MAX_COUNTED_BLOCKS} blocks to count`)
       const parent = next.header.message.parent_root

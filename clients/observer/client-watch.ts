@@ -428,7 +428,7 @@ export class ClientWatch {
    */
   async *#readBlocks(from: number, to: number): AsyncGenerator<readonly ClientBlock[]> {
     let hasSearched = false
-    for (let next = from, due = from; next <= to && !this.#ended.signal.aborted; ) {
+    for (let next = from, due = from; next <= to && !this.#ended.signal.aborted;) {
       const blocks = await this.#readBatch(next, to)
       if (blocks.length === 0) {
         // The client has pruned `next`, so a binary search finds its oldest block. It may prune that one too before it

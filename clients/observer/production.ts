@@ -67,7 +67,7 @@ export class Production {
   async run(signal: AbortSignal): Promise<void> {
     const { api, schedule } = this.#parts
     await api.untilProducing?.(signal)
-    for (let dueAt = performance.now(); !signal.aborted; ) {
+    for (let dueAt = performance.now(); !signal.aborted;) {
       // Miners find blocks at random times, so an irregular schedule draws its gaps from an exponential distribution. A
       // gap counts from when the last block was due, but blocks that a stall has delayed are not made up for.
       const gapMs = schedule.isRegular ? schedule.everyMs : -Math.log(1 - Math.random()) * schedule.everyMs

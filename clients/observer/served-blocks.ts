@@ -9,7 +9,7 @@ export async function servedBlocks(
 ): Promise<ClientBlock[]> {
   const blocks: ClientBlock[] = []
   // An API may answer with only the first blocks of the range.
-  for (let next = from; next <= to; ) {
+  for (let next = from; next <= to;) {
     const batch = (await api.blocks(next, to)).filter(({ height }) => height >= next)
     const last = batch.at(-1)
     if (!last) break

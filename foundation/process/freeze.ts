@@ -45,7 +45,7 @@ export async function stopUntilStill(
   const deadline = performance.now() + STOPPED_WITHIN_MS
   // Until they stop, a process may start another, and the one that limits the CPU time may continue others. So two
   // rounds must agree.
-  for (let wasStill = false; isWanted(); ) {
+  for (let wasStill = false; isWanted();) {
     const pids = await stopAll()
     await pause(POLL_EVERY_MS)
     const running = pids.flatMap(threadStates).filter(state => state === 'R' || state === 'S').length

@@ -107,7 +107,7 @@ export class ContainerHandle implements SupervisedHandle {
     const copied = copyContainerLog(engine, id, this.#log, { isSupervised: true, signal })
     let isTracked = false
     let rpc = this.#rpc
-    for (const began = Date.now(); !rpc; ) {
+    for (const began = Date.now(); !rpc;) {
       try {
         if (!isTracked) await this.#session.track(this.#node.name, id)
         isTracked = true

@@ -80,7 +80,7 @@ export class FollowedRun {
   /** Reads what is new in the journal, and returns the run's progress. Returns undefined while the journal is empty. */
   follow(): ProgressFold | undefined {
     try {
-      for (const size = sizeOf(this.listed.journal); this.#position < size; ) {
+      for (const size = sizeOf(this.listed.journal); this.#position < size;) {
         const length = Math.min(PIECE_BYTES, size - this.#position)
         this.#reader.feed(this.#decoder.write(readAt(this.listed.journal, this.#position, length)))
         this.#position += length

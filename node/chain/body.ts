@@ -24,7 +24,7 @@ export class CheckedBlock implements Block {
   readonly header: SignedHeader
   readonly transactions: readonly SignedTransaction[]
   /** This field exists only for the compiler, so that no other object with a header and transactions has this type. */
-  protected declare readonly checked: true
+  declare protected readonly checked: true
 
   private constructor({ header, transactions }: Block) {
     this.header = header

@@ -49,16 +49,10 @@ import type {
 } from './types.ts'
 
 export type ReplayResult =
-  | { readonly kind: 'replayed' }
-  | { readonly kind: 'unknown' }
-  | MissingState
-  | MissingBodies
-  | Invalid
+  { readonly kind: 'replayed' } | { readonly kind: 'unknown' } | MissingState | MissingBodies | Invalid
 
 export type AbsorbedResult =
-  | { readonly kind: 'absorbed'; readonly transactions: readonly SignedTransaction[] }
-  | MissingState
-  | MissingBodies
+  { readonly kind: 'absorbed'; readonly transactions: readonly SignedTransaction[] } | MissingState | MissingBodies
 
 export class Chain {
   readonly genesis: Genesis

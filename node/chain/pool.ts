@@ -33,12 +33,7 @@ const REPLACE_PERCENT = 110
 const MAX_OWN_SENDERS = 8_192
 
 export type Refusal =
-  | 'stale-nonce'
-  | 'nonce-too-far'
-  | 'insufficient-balance'
-  | 'replacement-underpriced'
-  | 'sender-limit'
-  | 'pool-full'
+  'stale-nonce' | 'nonce-too-far' | 'insufficient-balance' | 'replacement-underpriced' | 'sender-limit' | 'pool-full'
 
 export type AddResult =
   | { readonly kind: 'added'; readonly id: Hash; readonly replaced?: Hash; readonly evicted: readonly Hash[] }

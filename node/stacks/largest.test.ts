@@ -38,7 +38,7 @@ const repeated = <Item>(count: number, item: (index: number) => Item): Item[] =>
 /** Transactions that fill exactly `bytes` of a body, each with an incompressible payload of at most `payloadBytes`. */
 function transactionsOf(bytes: number, payloadBytes: number): SignedTransaction[] {
   const transactions: SignedTransaction[] = []
-  for (let room = bytes; room >= TRANSACTION_OVERHEAD_BYTES; ) {
+  for (let room = bytes; room >= TRANSACTION_OVERHEAD_BYTES;) {
     const payload = randomBytes(Math.min(payloadBytes, room - TRANSACTION_OVERHEAD_BYTES))
     const rest = { recipient: randomBytes(32), amount: 1, fee: 1, nonce: transactions.length, payload }
     transactions.push({ message: { sender: randomBytes(32), ...rest }, signature: randomBytes(64) })

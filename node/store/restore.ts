@@ -175,7 +175,7 @@ export async function saveCertificates(chain: Chain, store: Store): Promise<void
 function* decodeCertificates(bytes: Uint8Array | undefined): Generator<ReturnType<typeof decodeCertificate>> {
   if (bytes === undefined) return
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
-  for (let offset = 0; offset + 4 <= bytes.length; ) {
+  for (let offset = 0; offset + 4 <= bytes.length;) {
     const length = view.getUint32(offset)
     yield decodeCertificate(new Uint8Array(bytes.subarray(offset + 4, offset + 4 + length)))
     offset += 4 + length

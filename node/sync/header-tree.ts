@@ -129,7 +129,7 @@ export function isAncestor(tree: HeaderTree, entry: HeaderEntry, tip: HeaderEntr
 export function levelsBelow(tree: HeaderTree, tip: HeaderEntry): Map<number, number> {
   const levels = new Map<number, number>()
   let height = tip.height
-  for (let id: number | null = tip.branch; id !== null; ) {
+  for (let id: number | null = tip.branch; id !== null;) {
     const branch: Branch | undefined = tree.branches.get(id)
     if (!branch) break
     levels.set(id, height)

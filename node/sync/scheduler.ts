@@ -198,7 +198,7 @@ function forgetIdleBranches(state: SyncState, now: Millis): void {
     })
     if (served && tip.height <= (worthy.get(branch.id) ?? -1)) continue
     let root = tip
-    for (let below = state.tree.entries.get(root.parent); below?.branch === branch.id; ) {
+    for (let below = state.tree.entries.get(root.parent); below?.branch === branch.id;) {
       root = below
       below = state.tree.entries.get(root.parent)
     }

@@ -86,7 +86,7 @@ export class Verifier {
   /** Removes slices until they have `enough` signatures, and leaves out those of requests that have failed. */
   #take(queue: Slice[], enough: number): Slice[] {
     const slices: Slice[] = []
-    for (let taken = 0; taken < enough; ) {
+    for (let taken = 0; taken < enough;) {
       const slice = queue.shift()
       if (!slice) break
       this.#waitingJobs -= slice.jobs.length

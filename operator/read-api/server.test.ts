@@ -374,7 +374,7 @@ describe('events', () => {
     const stream = await listen(`${SMALL}/events?node=miner-0`)
     expect(await stream.next('node')).toMatchObject({ at: 1 })
     source.list = [nodeView('miner-0', { url: await node(say(2)) })]
-    for (let heard = 1; heard !== 2; ) heard = ((await stream.next('node')) as { at: number }).at
+    for (let heard = 1; heard !== 2;) heard = ((await stream.next('node')) as { at: number }).at
   })
 
   describe('a client that does not read is disconnected, and the others continue', () => {

@@ -8,7 +8,7 @@ function limited(milliCores: number, wantedCores: number) {
   let stoppedMs = 0
   let stopMs = 0
   let longestStopMs = 0
-  for (let now = 0; now < 60_000; ) {
+  for (let now = 0; now < 60_000;) {
     const ms = nextPollMs(budgetMs, milliCores, 8)
     const before = Math.floor(usedMs / 10)
     stopMs = budgetMs < 0 ? stopMs + ms : 0

@@ -19,8 +19,7 @@ export const EXIT_UNUSABLE = 3
 export const CRASHED_AT_START = 'crashed twice at its start'
 
 export type RestartDecision =
-  | { readonly kind: 'restart'; readonly delayMs: number }
-  | { readonly kind: 'give-up'; readonly reason: string }
+  { readonly kind: 'restart'; readonly delayMs: number } | { readonly kind: 'give-up'; readonly reason: string }
 
 /**
  * Decides about a crash at the time `now`. `crashes` has the times of the earlier ones, and `isStarting` is true while

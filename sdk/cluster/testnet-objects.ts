@@ -34,7 +34,7 @@ export async function listAll<T extends KubeObject>(
   signal: AbortSignal,
 ): Promise<T[]> {
   const items: T[] = []
-  for (let token: string | undefined; items.length < MAX_LISTED; ) {
+  for (let token: string | undefined; items.length < MAX_LISTED;) {
     const page = await api.page(kind, selection, PAGE_SIZE, token, signal)
     items.push(...page.items)
     token = page.continue

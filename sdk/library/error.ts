@@ -10,14 +10,7 @@
  * - `internal`: a bug in Trellis.
  */
 export type ErrorCode =
-  | 'invalid-input'
-  | 'not-found'
-  | 'not-ready'
-  | 'timeout'
-  | 'refused'
-  | 'cluster'
-  | 'interrupted'
-  | 'internal'
+  'invalid-input' | 'not-found' | 'not-ready' | 'timeout' | 'refused' | 'cluster' | 'interrupted' | 'internal'
 
 /**
  * Says what went wrong, where, and how to fix it. A call that your signal aborts rejects with the signal's

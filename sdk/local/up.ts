@@ -178,7 +178,7 @@ async function awaitConvergence(
   progress.line(readyLine(record))
   // An attached chain is not starting up, and it may be waiting for the run's transactions.
   if (hasAttachedNodes(record)) return
-  for (const deadline = Date.now() + CONVERGE_TIMEOUT_MS; !signal.aborted && Date.now() < deadline; ) {
+  for (const deadline = Date.now() + CONVERGE_TIMEOUT_MS; !signal.aborted && Date.now() < deadline;) {
     const conditions = localConditions(await askNodes({ name: record.name, nodes }), record.chain).filter(
       ({ name }) => name !== 'Ready' && (finalizing || name !== 'Finalizing'),
     )

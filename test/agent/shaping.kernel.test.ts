@@ -22,7 +22,7 @@ describe.skipIf(skipped)('the net agent', () => {
         arrived += (await to.received(from.host.v4)).length
       }
       // A busy receiver may read the last datagrams late.
-      for (let late = -1; late !== 0; ) {
+      for (let late = -1; late !== 0;) {
         await delay(100)
         late = (await to.received(from.host.v4)).length
         arrived += late

@@ -57,7 +57,7 @@ export async function highestSustained(
   let sustained = 0
   let failed = Number.POSITIVE_INFINITY
   let best = 0
-  for (let rate = RATES.first; failed > CLOSE_ENOUGH * sustained && rate <= RATES.most; ) {
+  for (let rate = RATES.first; failed > CLOSE_ENOUGH * sustained && rate <= RATES.most;) {
     if (rate < RATES.least) throw new Error(`the chain does not even sustain ${failed} transactions a second`)
     // A bisection never returns to a failed rate, and one failure may be bad luck.
     const carried = (await carriedAt(rate)) ?? (await carriedAt(rate))

@@ -184,7 +184,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
         if (timeouts >= 3) return fire(false)
         if (!prefers(chain)) return false
         const deadline = performance.now() + 250
-        for (const doneAt = cpuMs() + 30; cpuMs() < doneAt; ) hashOf(chain.at(-1))
+        for (const doneAt = cpuMs() + 30; cpuMs() < doneAt;) hashOf(chain.at(-1))
         timeouts = performance.now() > deadline ? timeouts + 1 : 0
         return timeouts === 0
       })

@@ -35,16 +35,7 @@ export const isInTier = ({ project, tags }: TestFile, tier: TierName): boolean =
 
 /** The Vitest project of a file decides which other files may run at the same time (vitest.config.ts). */
 export type TestProjectName =
-  | 'unit'
-  | 'everyday'
-  | 'api'
-  | 'process'
-  | 'kernel'
-  | 'judging'
-  | 'alone'
-  | 'untimed'
-  | 'emulated'
-  | 'cluster'
+  'unit' | 'everyday' | 'api' | 'process' | 'kernel' | 'judging' | 'alone' | 'untimed' | 'emulated' | 'cluster'
 
 export interface TestFile {
   /** The path is relative to the root of the repository. */

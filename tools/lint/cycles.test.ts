@@ -19,7 +19,7 @@ function edgesOf(files: string, reference: RegExp): Edge[] {
 /** Returns the edges that lie on a cycle or between two cycles. `unitOf` says which files count as one. */
 function cyclicEdges(edges: readonly Edge[], unitOf: (file: string) => string): string[] {
   let left = edges.filter(([from, to]) => unitOf(from) !== unitOf(to))
-  for (let count = -1; count !== left.length; ) {
+  for (let count = -1; count !== left.length;) {
     count = left.length
     const sources = new Set(left.map(([from]) => unitOf(from)))
     const targets = new Set(left.map(([, to]) => unitOf(to)))

@@ -6,15 +6,7 @@ import { emptyWatchState, type WatchState, withFocus } from '../../sdk/watch/sta
 import { freshList, type ListState } from './rows.ts'
 
 export type ViewKind =
-  | 'testnets'
-  | 'testnet'
-  | 'node'
-  | 'log'
-  | 'describe'
-  | 'experiments'
-  | 'library'
-  | 'blocks'
-  | 'help'
+  'testnets' | 'testnet' | 'node' | 'log' | 'describe' | 'experiments' | 'library' | 'blocks' | 'help'
 
 export interface OpenView {
   readonly kind: ViewKind

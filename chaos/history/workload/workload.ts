@@ -81,7 +81,7 @@ function linkChain({ finalChain, blocks }: RunHistory, log: WorkloadLog): Map<st
     hash = required(next[0], 'the child of block', hash).hash
   }
   // Then walk down through the parents.
-  for (let height = Infinity; hash !== undefined && height > 0 && !chain.has(hash); ) {
+  for (let height = Infinity; hash !== undefined && height > 0 && !chain.has(hash);) {
     const read = log.blocks.get(hash)
     height = Math.min(read?.height ?? heights.get(hash) ?? height, height - 1)
     chain.set(hash, height)

@@ -39,7 +39,7 @@ const TRAFFIC_EVERY_MS = { least: 3_000, most: 30_000 }
 /** Publishes the figures of the workload for `trellis watch` and Grafana. */
 export async function publishTraffic(session: Session, signal: AbortSignal): Promise<void> {
   const { least, most } = TRAFFIC_EVERY_MS
-  for (let everyMs = least; !signal.aborted; ) {
+  for (let everyMs = least; !signal.aborted;) {
     await pause(everyMs, signal)
     try {
       const traffic = session.record.operations && trafficSeriesOf(session.history(), MAX_LIVE_INTERVALS)

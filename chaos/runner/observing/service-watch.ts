@@ -106,7 +106,7 @@ export class ServiceWatch {
     const { signal } = this.#stopped
     const { record, now } = this.#session
     let known: ServiceReading['progress']
-    for (let count = 0; hasProgress && count < MAX_READINGS && !signal.aborted; ) {
+    for (let count = 0; hasProgress && count < MAX_READINGS && !signal.aborted;) {
       await pause(FORKED_READ_EVERY_MS, signal)
       if (!record.windows.some(({ reorg, endedAt }) => reorg && endedAt === null)) continue
       const asked = this.#clientOf(name).reading(undefined, { signal, timeoutMs: READ_WITHIN_MS })
@@ -128,7 +128,7 @@ export class ServiceWatch {
   async #readAfterFaults(service: RunService): Promise<void> {
     const session = this.#session
     const { signal } = this.#stopped
-    for (let count = 1; isRead(service) && count < MAX_READINGS && !signal.aborted; ) {
+    for (let count = 1; isRead(service) && count < MAX_READINGS && !signal.aborted;) {
       const { experiment, testnet } = session
       const longestMs = experiment.heal.withinMs + settleMs(experiment, testnet) + (experiment.othersMs ?? 0)
       await pause(Math.max(READ_EVERY_MS, longestMs / MAX_READINGS), signal)

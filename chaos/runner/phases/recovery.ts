@@ -88,7 +88,7 @@ const SENDING_LOOK_MS = 1_500
 /** Resolves with true once the run has failed in a way that needs no heal, and with false when the signal aborts. */
 export async function untilFailed(session: Session, signal: AbortSignal): Promise<boolean> {
   const { now } = session
-  for (let restMs = 0; ; ) {
+  for (let restMs = 0; ;) {
     await pause(Math.max(SENDING_LOOK_MS, restMs), signal)
     if (signal.aborted) return false
     const lookedAt = now()

@@ -36,15 +36,7 @@ import {
  * - `lost`: more than its absence shows that it will not be included.
  */
 export type Fate =
-  | LossExcuse
-  | 'outbid'
-  | 'underpriced'
-  | 'blocked'
-  | 'recent'
-  | 'unclear'
-  | 'waiting'
-  | 'overdue'
-  | 'lost'
+  LossExcuse | 'outbid' | 'underpriced' | 'blocked' | 'recent' | 'unclear' | 'waiting' | 'overdue' | 'lost'
 
 export interface MissingTransaction {
   readonly transaction: TransactionFacts

@@ -86,7 +86,7 @@ export class AnswerSurvey {
     signal.addEventListener('abort', endSoon, { once: true, signal: over.signal })
     let wasAsked = false
     let problem: string | undefined
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       isLast = signal.aborted
       const start = now()
       const chain = isLast ? undefined : this.#settledChainOf(node)

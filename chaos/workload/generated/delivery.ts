@@ -22,8 +22,7 @@ export interface DeliveryState {
  * content.
  */
 type Delivery =
-  | { readonly kind: 'pending' | 'refused' }
-  | ({ readonly kind: 'owed' } & Pick<DeliveryState, 'mayHaveArrived'>)
+  { readonly kind: 'pending' | 'refused' } | ({ readonly kind: 'owed' } & Pick<DeliveryState, 'mayHaveArrived'>)
 
 /** Returns what follows from the node's answer. `answer` is undefined if none came. */
 export function deliveryOf(

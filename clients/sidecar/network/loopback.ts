@@ -52,7 +52,7 @@ export async function forwardLoopback(
   if (client.speaks && api.hostname === host) wanted.push(Number(api.port))
   /** Has the ports that are still undecided, each with the number of polls that found it only on loopback. */
   const pending = new Map(wanted.flatMap(port => (isOnlyLoopback.get(`${host}:${port}`) === false ? [] : [[port, 0]])))
-  for (const startEndsAt = Date.now() + client.startTimeoutMs; pending.size > 0; ) {
+  for (const startEndsAt = Date.now() + client.startTimeoutMs; pending.size > 0;) {
     await pause(Date.now() < startEndsAt ? POLL_EVERY_MS.atFirst : POLL_EVERY_MS.later, signal)
     await node.untilRunning?.()
     if (signal.aborted) return

@@ -155,7 +155,7 @@ async function printedAfter(
   try {
     sendSignal(pid, signal)
     let text = ''
-    for (const deadline = Date.now() + ANSWERS_WITHIN_MS; Date.now() < deadline; ) {
+    for (const deadline = Date.now() + ANSWERS_WITHIN_MS; Date.now() < deadline;) {
       const wasDone = isDone(text)
       const before = text
       await pause(POLL_MS)

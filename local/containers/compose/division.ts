@@ -61,7 +61,7 @@ export function divideProject(testnets: readonly Testnet[], members: readonly Co
   }
 
   const unownedServices = () => services.filter(service => !owners.has(service))
-  for (let before = -1; before < owners.size; ) {
+  for (let before = -1; before < owners.size;) {
     before = owners.size
     for (const service of unownedServices()) {
       const owner =

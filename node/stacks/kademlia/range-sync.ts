@@ -68,7 +68,7 @@ export class RangeSync {
 
   async #sync(link: PeerLink, tip: number): Promise<void> {
     const { downloader, stackView, connector } = this.#init
-    for (let from = stackView.finalized().height + 1; from + MIN_RANGE_SYNC_GAP / 2 < tip; ) {
+    for (let from = stackView.finalized().height + 1; from + MIN_RANGE_SYNC_GAP / 2 < tip;) {
       while (downloader.size > MAX_AHEAD) await this.#pause()
       const range = await this.#range(link, from)
       const last = range[0]

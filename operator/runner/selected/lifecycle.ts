@@ -33,7 +33,7 @@ export function selectedNode(node: string, { pods, clientOf, deletePod, stop, si
   const options = { signal, timeoutMs: LEASE_MS }
 
   async function until(isDone: () => unknown, withinMs: number): Promise<void> {
-    for (const end = Date.now() + withinMs; !isDone() && !stop.aborted && Date.now() < end; )
+    for (const end = Date.now() + withinMs; !isDone() && !stop.aborted && Date.now() < end;)
       await pause(POLL_EVERY_MS, stop)
   }
 

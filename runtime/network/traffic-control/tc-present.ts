@@ -53,8 +53,7 @@ export function parseClasses(text: string): Set<number> {
 }
 
 export type DeviceState =
-  | { readonly kind: 'present'; readonly present: Present }
-  | { readonly kind: 'foreign'; readonly root: string }
+  { readonly kind: 'present'; readonly present: Present } | { readonly kind: 'foreign'; readonly root: string }
 
 /** Returns the objects of Trellis on the device, or `foreign` if its root is the scheduler of another program. */
 export function presentOf(qdiscs: readonly Qdisc[], classes: ReadonlySet<number>): DeviceState {

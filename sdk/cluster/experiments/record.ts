@@ -25,8 +25,7 @@ import { ResultReader } from './result-reader.ts'
 
 /** A soak test has a verdict in place of a record. */
 type FetchedOutcome =
-  | { readonly record: RunRecord; readonly soak?: undefined }
-  | { readonly record?: undefined; readonly soak: Verdict }
+  { readonly record: RunRecord; readonly soak?: undefined } | { readonly record?: undefined; readonly soak: Verdict }
 
 export type FetchedRun = FetchedOutcome &
   Pick<FailureScene, 'threads'> & {
