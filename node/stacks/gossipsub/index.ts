@@ -35,8 +35,6 @@ import { ask, serveStream } from './requests.ts'
 import { GossipRouter, messageId } from './router.ts'
 import { scoreThresholds } from './scoring.ts'
 
-export type { GossipsubStackOptions } from './options.ts'
-
 /** The time between checks of gossip scores and streams. */
 const REVIEW_INTERVAL_MS = 2_000
 /** Identify and both gossip streams take a few round trips. A connection without them after this is closed. */
