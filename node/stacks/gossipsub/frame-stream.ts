@@ -72,7 +72,7 @@ export class FrameStream {
     this.#stream.send(Buffer.concat(this.#out))
     this.#out = []
     this.#outBytes = 0
-    await drained(this.#stream, signal)
+    if (this.#stream.writableNeedsDrain) await this.#stream.onDrain({ signal })
   }
 
   abort(reason: Error): void {
@@ -118,26 +118,5 @@ export class FrameStream {
       this.#wake = null
       signal.removeEventListener('abort', onAbort)
     }
-  }
-}
-
-/**
- * Resolves when the stream's write buffer can take more.
- * libp2p 3.3's own onDrain() reuses its first promise, so it does not wait a second time.
- */
-async function drained(stream: Stream, signal: AbortSignal): Promise<void> {
-  if (!stream.writableNeedsDrain) return
-  const { promise, resolve, reject } = Promise.withResolvers<void>()
-  const onAbort = () => reject(signal.reason)
-  const onClose = (event: { error?: Error }) => reject(event.error ?? new StreamEnded('the stream closed'))
-  stream.addEventListener('drain', resolve as () => void)
-  stream.addEventListener('close', onClose)
-  signal.addEventListener('abort', onAbort)
-  try {
-    await promise
-  } finally {
-    stream.removeEventListener('drain', resolve as () => void)
-    stream.removeEventListener('close', onClose)
-    signal.removeEventListener('abort', onAbort)
   }
 }

@@ -13,7 +13,7 @@ export interface GossipSubRouter extends GossipSub {
   reportMessageValidationResult(id: string, source: PeerId, acceptance: TopicValidatorResult): void
   getMeshPeers(topic: string): PeerId[]
   getScore(peer: PeerId): number
-  pipePeerReadStream(peer: Libp2pPeerId, source: AsyncIterable<{ subarray(): Uint8Array }>): Promise<void>
+  pipePeerReadStream(peer: Libp2pPeerId, stream: { source: AsyncIterable<{ subarray(): Uint8Array }> }): Promise<void>
   decodeRpc(bytes: Uint8Array): RPC
   handleReceivedRpc(peer: Libp2pPeerId, rpc: RPC): Promise<void>
   handleReceivedMessage(peer: Libp2pPeerId, message: RPC.Message): Promise<void>

@@ -32,7 +32,7 @@ export interface ReaderInit {
 
 /** Replaces the library's reader. Call it before the first stream opens. */
 export function readGossip(init: ReaderInit): void {
-  init.router.pipePeerReadStream = (peer, source) => read(init, peer, source)
+  init.router.pipePeerReadStream = (peer, { source }) => read(init, peer, source)
 }
 
 async function read(

@@ -18,7 +18,7 @@ import { announceAddresses, type GossipsubStackOptions, listenAddresses, type Pr
 import { gossipsubService } from '../router.ts'
 import { encryption } from './encryption.ts'
 import { muxer } from './muxer.ts'
-import { boundPeerStore, storeNoStreams } from './peer-store.ts'
+import { boundPeerStore } from './peer-store.ts'
 import { StreamTraffic, streamObserver } from './traffic.ts'
 import { guardedWebSockets } from './web-sockets.ts'
 
@@ -109,7 +109,6 @@ export async function createHost(
   const services = libp2p.services as { pubsub: unknown; dht?: KadDHT }
   const dht = services.dht ?? null
   if (dht !== null) routeOnly(dht)
-  storeNoStreams(libp2p)
   boundPeerStore(libp2p, MAX_STORED_PEERS)
   circuits?.attach(libp2p)
   return { libp2p, router: services.pubsub as GossipSubRouter, dht, traffic, traversal: circuits }

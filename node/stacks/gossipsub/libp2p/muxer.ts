@@ -1,11 +1,12 @@
-// Yamux with two changes: it writes its frames in batches, and it does not answer every frame with a window update.
+// Yamux with three changes: it writes its frames in batches, a stream starts with its largest window, and a connection
+// that receives data is never silent for long.
 import type { StreamMuxer, StreamMuxerFactory } from '@libp2p/interface'
 import { type YamuxMuxerInit, yamux } from '@libp2p/yamux'
 import { PING_INTERVAL_MS } from '../../keep-alive.ts'
 import { batchWrites } from './batched-writes.ts'
 
-/** A stream reports what it has read in steps of at least this share of its window. */
-const WINDOW_STEP = 1 / 8
+/** The type of a window update in the header of a frame. Source: the specification of Yamux, "Type Field". */
+const WINDOW_UPDATE = 1
 
 /** Members of Yamux that are not in libp2p's interface. muxer.test.ts fails when an upgrade changes them. */
 interface MuxerInternals {
@@ -15,8 +16,9 @@ interface MuxerInternals {
 interface StreamInternals {
   readonly maxStreamWindowSize: number
   recvWindow: number
-  readonly recvWindowCapacity: number
+  readonly streamId: number
   sendWindowUpdate(): void
+  sendFrame(header: { type: number; flag: number; streamID: number; length: number }): void
 }
 
 export function muxer(init: YamuxMuxerInit): () => StreamMuxerFactory {
@@ -27,7 +29,7 @@ export function muxer(init: YamuxMuxerInit): () => StreamMuxerFactory {
       protocol: factory.protocol,
       createStreamMuxer: connection => {
         const flush = batchWrites(connection)
-        return flushingOnClose(withFewWindowUpdates(factory.createStreamMuxer(connection)), flush)
+        return flushingOnClose(withOwnWindowUpdates(factory.createStreamMuxer(connection)), flush)
       },
     }
   }
@@ -41,12 +43,13 @@ function flushingOnClose(muxer: StreamMuxer, flush: () => void): StreamMuxer {
 }
 
 /**
- * Reduces window updates, because one for every frame doubles the packets of gossip. A stream grants its largest window
- * immediately and renews it in steps.
- * A connection that has nothing else to send still sends updates. On a narrow link the peer's pings wait behind its
- * data, and it would take our silence for a dead link.
+ * Makes each stream grant its largest window immediately, where the library would let it grow over several round trips.
+ *
+ * The library renews a window only when half of it is used, which takes long on a narrow link. The peer's pings wait
+ * behind its data there, so it would take our silence for a dead link. A connection that has had nothing to send for a
+ * while therefore answers data with a window update of zero bytes.
  */
-function withFewWindowUpdates(muxer: StreamMuxer): StreamMuxer {
+function withOwnWindowUpdates(muxer: StreamMuxer): StreamMuxer {
   const internals = muxer as unknown as MuxerInternals
   const send = internals.send.bind(muxer)
   const newStream = internals._newStream.bind(muxer)
@@ -58,13 +61,11 @@ function withFewWindowUpdates(muxer: StreamMuxer): StreamMuxer {
   internals._newStream = (...args) => {
     const stream = newStream(...args)
     const update = stream.sendWindowUpdate.bind(stream)
-    // The first update opens or accepts the stream.
-    let isFirst = true
     stream.recvWindow = stream.maxStreamWindowSize
     stream.sendWindowUpdate = () => {
-      const isDue = stream.recvWindow - stream.recvWindowCapacity >= WINDOW_STEP * stream.recvWindow
-      if (isFirst || isDue || performance.now() - sentAt >= PING_INTERVAL_MS) update()
-      isFirst = false
+      update()
+      if (performance.now() - sentAt >= PING_INTERVAL_MS)
+        stream.sendFrame({ type: WINDOW_UPDATE, flag: 0, streamID: stream.streamId, length: 0 })
     }
     return stream
   }

@@ -1,18 +1,5 @@
-// Keeps libp2p's peer store small and cheap. It holds encoded records, so each read of it decodes one.
+// Keeps libp2p's peer store small. The library keeps the record of every peer that it has heard of.
 import type { Libp2p } from '@libp2p/interface'
-
-/**
- * Keeps new streams from updating the peer store. For each stream, and so for each request, libp2p would decode and
- * encode the peer's whole record to add the protocol. Identify stores all protocols of a peer anyway.
- */
-export function storeNoStreams({ peerStore, peerId }: Libp2p): void {
-  const store: { merge(...args: Parameters<typeof peerStore.merge>): Promise<unknown> } = peerStore
-  const merge = peerStore.merge.bind(peerStore)
-  store.merge = async (peer, data, options) => {
-    const isOfStream = Object.keys(data).join() === 'protocols' && !peer.equals(peerId)
-    return isOfStream ? undefined : await merge(peer, data, options)
-  }
-}
 
 /** When the store has more than `maxPeers` records, deletes those of disconnected peers until half as many are left. */
 export function boundPeerStore(libp2p: Libp2p, maxPeers: number): void {
