@@ -36,9 +36,12 @@ export function explain(issue: Issue, schema: z.ZodType, document: unknown, hint
   if (value === undefined) return violation('is missing', write || addition(path, schema))
   switch (issue.code) {
     case 'invalid_type': {
-      const quoted = issue.expected === 'string' && isQuotable(value, schemaAt(schema, path))
+      const quoted = isQuotable(value, schemaAt(schema, path))
+      // A custom resource has no fractions, so a field that takes a decimal takes it as a string.
+      if (quoted && issue.expected === 'int' && title === undefined)
+        return violation(`expected a whole number or a decimal in quotes, got ${quote(value)}`, 'put it in quotes')
       // The text in the file may differ from the value, as `0x10` and `1.10` do.
-      const fix = quoted ? 'put it in quotes' : write
+      const fix = quoted && issue.expected === 'string' ? 'put it in quotes' : write
       const expected = typeName(issue.expected)
       const fields = issue.expected === 'object' ? fieldsAt(schema, path) : []
       const plain = fields.length > 0 ? `its fields are ${list(fields)}` : `write ${expected}`
