@@ -98,7 +98,11 @@ test.skipIf(!program)('an unbonding of a Cosmos SDK chain ends', async () => {
     (await cli.shell(`${program} keys show validator-0 -a ${flags} ${keys}`).ended).stdout.trim()
   const validator = await show('--bech val')
   const send = `--from validator-0 --chain-id ${chainId} --node ${endpoints.rpc} --gas 400000 --yes`
-  await cli.shell(`${program} tx staking unbond ${validator} 1000${parameters.denom} ${keys} ${send}`).ended
+  // `up` can return before the first block, and until then the application refuses to look up an account.
+  await expect.poll(async () => (await statusOf(cli, 'validator-0')).chain.height, patiently).toBeGreaterThan(1)
+  const unbond = `${program} tx staking unbond ${validator} 1000${parameters.denom} ${keys} ${send} -o json`
+  const { stdout, stderr } = await cli.shell(unbond).ended
+  expect(stdout, stderr).toContain('"code":0')
   const query = `${endpoints.rest}/cosmos/staking/v1beta1/validators/${validator}/unbonding_delegations`
   const waiting = async () => (await getJson<{ unbonding_responses: unknown[] }>(query)).unbonding_responses
   await expect.poll(waiting, patiently).toHaveLength(1)

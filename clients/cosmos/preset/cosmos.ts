@@ -78,7 +78,7 @@ export const cosmos: GoPreset<Port> = {
   validatorChanges: () => ({ join: 'another', leave: 'another', weight: 'another', unjail: 'another' }),
   program: 'exampled',
   // The version is that of the SDK and the start of the sources' hash, which a test checks.
-  module: { path: './examples/cosmos/exampled', version: 'v0.55.0-c55653f6', takes: '5 minutes' },
+  module: { path: './examples/cosmos/exampled', version: 'v0.55.0-a2fa5433', takes: '5 minutes' },
   ports: cosmosPorts,
   starter: { command: 'mychaind' },
   endpoints: {
