@@ -45,7 +45,6 @@ export default defineConfig({
       test: {
         ...commonOptions,
         ...phase,
-        root: 'test/cluster',
         // The order starts at 1, because Vitest runs a project with the order 0 and one worker after all others.
         sequence: { groupOrder: index + 1 },
         testTimeout: 600_000,
