@@ -52,7 +52,9 @@ jobs:
           init-shell: none
           environment-name: languages
           create-args: gcc=16 gxx=16 python=3.15 pip openjdk=25
-      - run: echo "${{ steps.languages.outputs.environment-path }}/bin" >> "$GITHUB_PATH"
+      - run: echo "$LANGUAGES/bin" >> "$GITHUB_PATH"
+        env:
+          LANGUAGES: ${{ steps.languages.outputs.environment-path }}
       - name: Restore the clients and tools that Go has built
         uses: actions/cache@v4
         with:

@@ -21,9 +21,13 @@ export function ordinaryUser(): UserCommandLine {
   const launcher = join(root, 'trellis')
   mkdirSync(checkout)
   chmodSync(root, 0o755)
-  // Only root may be allowed to enter the folders above the repository.
-  const asNobody = `setpriv --reuid ${NOBODY} --regid ${NOBODY} --clear-groups env PATH=${checkout}/node_modules/.bin:/usr/bin:/bin`
-  const line = `mount --bind ${repositoryRoot} ${checkout} && exec ${asNobody} ${checkout}/bin/trellis "$@"`
+  // Only root may be allowed to enter the folders above the repository and above Node, so both are mounted here.
+  const node = join(root, 'bin/node')
+  mkdirSync(dirname(node))
+  writeFileSync(node, '')
+  const mounts = `mount --bind ${repositoryRoot} ${checkout} && mount --bind ${process.execPath} ${node}`
+  const asNobody = `setpriv --reuid ${NOBODY} --regid ${NOBODY} --clear-groups env PATH=${dirname(node)}:/usr/bin:/bin`
+  const line = `${mounts} && exec ${asNobody} ${checkout}/bin/trellis "$@"`
   writeFileSync(launcher, `#!/bin/sh\nexec unshare --mount sh -c '${line}' - "$@"\n`, { mode: 0o755 })
   const cli = commandLine({ ...realNodes, HOME: '', XDG_CACHE_HOME: '', NODE_COMPILE_CACHE: '' }, launcher)
   for (const folder of [dirname(cli.home), cli.folder]) chownSync(folder, NOBODY, NOBODY)

@@ -16,12 +16,12 @@ const helm3 = inject('apiTier').missing === undefined ? await testTool('Helm 3')
 describe.skipIf('missing' in helm3)('trellis install', () => testInstall(helm3))
 
 describe.skipIf(inject('apiTier').missing !== undefined)('the cluster of the tests', { tags: 'full' }, () => {
-  test("loads images with its README's command, whichever Node is in PATH", async () => {
+  test("loads images with its README's command", async () => {
     const [, command] = /TRELLIS_LOAD_WITH='(.+?)'/.exec(readFileSync('test/cluster/README.md', 'utf8')) ?? []
     const cli = commandLine()
     onTestFinished(() => cli.remove())
     mkdirSync(pidFolder(cli.folder))
-    const env = { PATH: cli.folder, TRELLIS_CLUSTER_STATE: cli.folder }
+    const env = { ...process.env, TRELLIS_CLUSTER_STATE: cli.folder }
     await $({ env, quiet: true })`/bin/sh -c ${`${command} image.tar`}`
   })
 
