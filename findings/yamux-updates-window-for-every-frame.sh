@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # @libp2p/yamux 8.0.3 answers every data frame with a window update, however little of the window it used. 100 messages of one
 # byte use 0.04 % of the 256 KiB that a stream begins with, and a receiver that has nothing to say sends 100 frames back. For
-# gossip of small messages that doubles the packets.
+# gossip of small messages that doubles the packets. Version 8.0.16 no longer has this bug.
 #
 # Output seen:
 #   100 bytes in 100 messages, 100 window updates of 1200 bytes

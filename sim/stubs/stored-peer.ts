@@ -11,7 +11,7 @@ const sharedCopy = sharingResults(keyOfBytes, (bytes: Uint8Array) => new Uint8Ar
 /** Copies bytes that are a view, which would keep its whole buffer alive. */
 const detached = (bytes: Uint8Array) => (bytes.byteOffset === 0 ? bytes : sharedCopy(bytes))
 
-/** The store changes the metadata of a peer that it has read, and replaces all other fields. */
+/** Each read returns a new record with its own metadata. The store never changes the other fields in place. */
 export const Peer = {
   encode: (peer: StoredPeer) => ({
     ...peer,
