@@ -40,6 +40,8 @@ export async function extractGzip(
       cwd,
       strict: true,
       preserveOwner: false,
+      // The library would decompress a second layer by itself, and `maxBytes` would not count that.
+      maxDecompressionRatio: 1,
       filter: (path, entry) => filter(path, entry) && (entry.type === 'File' || entry.type === 'Directory'),
     })
     // The library stops reading at the end marker of tar, but the checksum of gzip comes after that.

@@ -101,7 +101,7 @@ export const execSettings = z.strictObject({
   command: command
     .optional()
     .describe(
-      `The program and its arguments. It is required without a preset. It runs in the node's folder and must stay in the foreground until it gets its \`stopSignal\`. A word that begins with \`./\` or \`../\` is a path relative to this file. The program \`{node}\` is Trellis' own Node.js. All commands may contain ${inBraces([...nodePlaceholders, 'port.NAME', ...listPlaceholders])} (docs/guides/own-client.md).`,
+      `The program and its arguments. It is required without a preset. It runs in the node's folder and must stay in the foreground until it gets its \`stopSignal\`. A word that begins with \`./\` or \`../\` is a path relative to this file. The program \`{node}\` is the Node.js that runs Trellis. All commands may contain ${inBraces([...nodePlaceholders, 'port.NAME', ...listPlaceholders])} (docs/guides/own-client.md).`,
     ),
   processes: z
     .array(sideProcess)

@@ -157,13 +157,13 @@ export const nodeMetrics = {
     type: 'counter',
     labels: ['topic', 'direction'],
     values: { topic, direction },
-    help: 'GRAFT messages; direction is in or out',
+    help: 'Peers that joined the mesh by a GRAFT; direction is out if this node sent it',
   },
   trellis_node_mesh_prunes_total: {
     type: 'counter',
     labels: ['topic', 'direction'],
     values: { topic, direction },
-    help: 'PRUNE messages; direction is in or out',
+    help: 'Peers that left the mesh by a PRUNE; direction is out if this node sent it',
   },
   trellis_node_gossip_messages_total: {
     type: 'counter',

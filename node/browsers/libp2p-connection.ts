@@ -44,7 +44,7 @@ export async function startRequestHost(end: ConnectionEnd, options: Libp2pOption
   return host
 }
 
-/** Aborts the streams and closes the connection. `abort` alone does not close the socket in @libp2p/websockets 10.1. */
+/** Aborts the streams, and closes the connection. If the peer does not close its end in time, it aborts that too. */
 function hangUp(connection: Connection): void {
   for (const stream of [...connection.streams]) stream.abort(new Error('disconnected'))
   connection.close({ signal: AbortSignal.timeout(CLOSE_GRACE_MS) }).catch(error => connection.abort(error))

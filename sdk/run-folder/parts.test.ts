@@ -45,6 +45,7 @@ test.each<[string, () => AsyncIterable<Uint8Array>]>([
   ['ends halfway', () => createReadStream(archive, { end: 50_000 })],
   ['lacks its last byte', () => Readable.from([bytes.subarray(0, -1)])],
   ['has a wrong checksum', () => Readable.from([bytes.subarray(0, -8), Buffer.alloc(4), bytes.subarray(-4)])],
+  ['is compressed twice', () => Readable.from([gzipSync(bytes)])],
   ['leaves its folder', () => archiveOf(new WriteEntry({ path: 'logs/../../outside' }, 'text'))],
 ])('an archive that %s is an error, and the old copy stays', async (_, download) => {
   const folder = folderWithLogs()

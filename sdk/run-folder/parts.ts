@@ -22,6 +22,8 @@ const MAX_UNPACKED_BYTES = 2 * 1024 ** 3
 const MAX_UNPACKED_FILES = 10_000
 /** This limit leaves each file room for its headers, a long path and padding. */
 const MAX_TAR_BYTES = MAX_UNPACKED_BYTES + MAX_UNPACKED_FILES * 8 * 1024
+/** This much is compressed at a time. Small files would hardly shrink if each were compressed alone. */
+const BATCH_BYTES = 1024 ** 2
 
 /** Returns the names of the parts of a folder. Hidden files belong to no part. */
 export const listParts = (folder: string): string[] => readdirSync(folder).filter(name => RESULT_PART.test(name))
@@ -42,10 +44,24 @@ export function packPart(folder: string, part: string, file: string): void {
   const descriptor = openSync(file, 'w')
   try {
     // The option `gzip` would keep the whole part in memory. A gzip file may be a series of members (RFC 1952, 2.2).
-    for (const chunk of chunks) writeFileSync(descriptor, gzipSync(chunk))
+    for (const batch of inBatches(chunks)) writeFileSync(descriptor, gzipSync(batch))
   } finally {
     closeSync(descriptor)
   }
+}
+
+/** Joins the chunks to batches of at least `BATCH_BYTES`. The last batch may be smaller. */
+function* inBatches(chunks: Iterable<Uint8Array>): Generator<Uint8Array> {
+  const batch: Uint8Array[] = []
+  let bytes = 0
+  for (const chunk of chunks) {
+    batch.push(chunk)
+    bytes += chunk.length
+    if (bytes < BATCH_BYTES) continue
+    yield Buffer.concat(batch.splice(0))
+    bytes = 0
+  }
+  if (batch.length > 0) yield Buffer.concat(batch)
 }
 
 /**

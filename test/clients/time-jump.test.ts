@@ -99,7 +99,7 @@ test.skipIf(!program)('an unbonding of a Cosmos SDK chain ends', async () => {
   const validator = await show('--bech val')
   const send = `--from validator-0 --chain-id ${chainId} --node ${endpoints.rpc} --gas 400000 --yes`
   // `up` can return before the first block, and until then the application refuses to look up an account.
-  await expect.poll(async () => (await statusOf(cli, 'validator-0')).chain.height, patiently).toBeGreaterThan(1)
+  await expect.poll(async () => (await statusOf(cli, 'validator-0')).head.height, patiently).toBeGreaterThan(1)
   const unbond = `${program} tx staking unbond ${validator} 1000${parameters.denom} ${keys} ${send} -o json`
   const { stdout, stderr } = await cli.shell(unbond).ended
   expect(stdout, stderr).toContain('"code":0')

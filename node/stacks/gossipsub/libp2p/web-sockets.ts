@@ -1,13 +1,10 @@
-// libp2p's WebSocket transport, with limits for its listener, and with errors that end one connection instead of
-// the process.
+// libp2p's WebSocket transport, with limits for its listener.
 import type { Server } from 'node:net'
 import { webSockets } from '@libp2p/websockets'
 import type { ServerOptions, WebSocketServer } from 'ws'
 
 /** The limit is high, because browsers send the cookies of all other servers on loopback. */
 const MAX_HEADER_BYTES = 64 * 1024
-/** The library aborts with this code, which RFC 6455 (7.4.1) forbids to send. */
-const ABNORMAL_CLOSURE = 1006
 
 export interface WebSocketLimits extends Pick<ServerOptions, 'maxPayload' | 'verifyClient'> {
   /** The most sockets, including those that have not finished their handshakes. */
@@ -36,12 +33,4 @@ export const guardedWebSockets =
 function guard({ server, wsServer }: ListenerInternals, { maxSockets, ...options }: WebSocketLimits): void {
   server.maxConnections = maxSockets
   Object.assign(wsServer.options, options)
-  const upgrade = wsServer.handleUpgrade.bind(wsServer)
-  wsServer.handleUpgrade = (request, raw, head, onOpen) =>
-    upgrade(request, raw, head, socket => {
-      const close = socket.close.bind(socket)
-      socket.close = (code, reason) => (code === ABNORMAL_CLOSURE ? socket.terminate() : close(code, reason))
-      socket.on('error', () => socket.terminate())
-      onOpen(socket, request)
-    })
 }
