@@ -1,7 +1,7 @@
 // How each ability is tried. The type demands a probe for every ability, and no probe knows at which site it runs.
 
 import { join } from 'node:path'
-import { expect } from 'vitest'
+import { expect, vi } from 'vitest'
 import type { Ability } from '../../api/abilities.ts'
 import type { Site } from '../../api/sites.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
@@ -18,6 +18,12 @@ import { localNodes } from '../../local/target-nodes.ts'
 import { attach } from '../../sdk/library/index.ts'
 import { withoutWaiting } from '../clients/experiment.ts'
 import { recordOf, type SiteUnderTest, TESTNET_FILE, testnetText, trellis, up } from './site.ts'
+
+/**
+ * Repeats the check until it passes. `expect.poll` cannot be used, because it needs the one current test, and the tests
+ * of two sites may run at the same time.
+ */
+const eventually = (check: () => Promise<void>, timeout = 30_000): Promise<void> => vi.waitFor(check, { timeout })
 
 /** The run with the faults of all probes. `name` and `node` are those of this probe's fault. */
 interface ProbedRun {
@@ -70,7 +76,7 @@ function withArguments(byte: string, buildOf?: (site: SiteUnderTest) => SiteUnde
       expect(await starts()).toContainEqual(expect.stringContaining(peerId))
       if (buildOf) expect(run.record.images).toContainEqual(otherBuildAt(run))
       // It has its own arguments again.
-      await expect.poll(async () => (await starts()).at(-1), { timeout: 30_000 }).not.toContain(peerId)
+      await eventually(async () => expect((await starts()).at(-1)).not.toContain(peerId))
     },
   }
 }
@@ -250,7 +256,7 @@ export const probes: Readonly<Record<Ability, Probe>> = {
       const emptyStarts = async () => (await logOf(run)).match(/storeHeight=0 /g)?.length ?? 0
       const before = await emptyStarts()
       await trellis(run.site, 'restart', 'net', run.node, '--wipe')
-      await expect.poll(emptyStarts).toBe(before + 1)
+      await eventually(async () => expect(await emptyStarts()).toBe(before + 1))
     },
     triedIn: { builtIn: 'process/disks.test.ts', process: 'clients/any-program.test.ts' },
   },
@@ -261,9 +267,8 @@ export const probes: Readonly<Record<Ability, Probe>> = {
       const dump = () => client.threads({ mayEnd: true }, { signal: AbortSignal.timeout(60_000), timeoutMs: 60_000 })
       const frames = async () => groupThreads([{ node: run.node, text: await dump() }]).groups.flatMap(it => it.frames)
       // It may still be starting after the probe before.
-      await expect
-        .poll(frames, { timeout: 60_000 })
-        .toContainEqual(expect.stringMatching(/^github\.com\/cometbft\/cometbft\//))
+      const ofCometbft = expect.stringMatching(/^github\.com\/cometbft\/cometbft\//)
+      await eventually(async () => expect(await frames()).toContainEqual(ofCometbft), 60_000)
     },
   },
   keepData: {
