@@ -3,7 +3,7 @@
 import { formatPath, type Path, type RuleViolation } from '../parsing/errors.ts'
 import { didYouMean, valueAt } from '../parsing/explain.ts'
 import { checkPlain, type Kind } from '../parsing/parse.ts'
-import { fieldsAt, schemaAt } from '../parsing/schema-walk.ts'
+import { collectionAt, fieldsAt, schemaAt } from '../parsing/schema-walk.ts'
 import type { Variations, VariedValue } from './variations.ts'
 
 /** A message lists at most this many names. */
@@ -115,14 +115,14 @@ type Missing = Omit<RuleViolation, 'path'>
 
 /**
  * Returns the place of a field that a matrix names. The name is a path below `spec`, in which the items of lists have
- * their names.
+ * their names. A map takes any key, also one that the document does not have yet.
  */
 function locate({ schema }: Kind<unknown>, document: unknown, field: string): { readonly at: Path } | Missing {
-  const isList = (at: Path): boolean => schemaAt(schema, [...at, 0]) !== undefined
   let at: Path = ['spec']
   for (const part of field.split('.')) {
     const here = formatPath(at)
-    if (isList(at)) {
+    const collection = collectionAt(schema, at)
+    if (collection === 'list') {
       const items = (valueAt(document, at) ?? []) as readonly unknown[]
       const index = items.findIndex(item => nameOf(item) === part)
       if (index < 0) {
@@ -137,15 +137,24 @@ function locate({ schema }: Kind<unknown>, document: unknown, field: string): { 
       at = [...at, index]
     } else {
       const fields = fieldsAt(schema, at)
-      if (!fields.includes(part)) return missing(`\`${here}\` has no field \`${part}\``, part, fields)
+      if (collection !== 'map' && !fields.includes(part))
+        return missing(`\`${here}\` has no field \`${part}\``, part, fields)
       at = [...at, part]
     }
   }
+  const holds = (what: string, fix: string): Missing => ({
+    message: `\`${field}\` holds ${what}, and only single values can vary`,
+    fix,
+  })
   const fields = fieldsAt(schema, at)
-  if (fields.length === 0 && !isList(at)) return { at }
-  return {
-    message: `\`${field}\` holds ${fields.length > 0 ? 'fields' : 'a list'}, and only single values can vary`,
-    fix: fields.length > 0 ? `name one of them: ${listed(fields)}` : 'vary another field',
+  if (fields.length > 0) return holds('fields', `name one of them: ${listed(fields)}`)
+  switch (collectionAt(schema, at)) {
+    case 'list':
+      return holds('a list', 'vary another field')
+    case 'map':
+      return holds('a map', `name one of its keys, as in \`${field}.KEY\``)
+    default:
+      return { at }
   }
 }
 

@@ -47,6 +47,13 @@ export function fieldsAt(schema: z.ZodType, path: Path): string[] {
   return inner instanceof z.ZodObject ? Object.keys(inner.shape) : []
 }
 
+/** Tells whether the value at `path` is a list, a map whose keys the user chooses, such as `env`, or neither. */
+export function collectionAt(schema: z.ZodType, path: Path): 'list' | 'map' | undefined {
+  const inner = unwrapped(schemaAt(schema, path))
+  if (inner instanceof z.ZodArray) return 'list'
+  return inner instanceof z.ZodRecord ? 'map' : undefined
+}
+
 interface Description {
   /** What the value is, such as `a duration`. */
   readonly title: string | undefined

@@ -199,7 +199,34 @@ describe('fields of the testnet', () => {
     expect(testnetOfRun(testnet, { assignments: [] })).toEqual({ value: testnet })
   })
 
+  test('can be keys of a map, such as a variable of the client', () => {
+    const withClient = parseResources(
+      `apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata: { name: quick }
+spec:
+  chain: { protocol: cometbft }
+  groups: [{ name: miner, role: validator, count: 4, client: { env: { KEPT: a } } }]
+`,
+      't.yaml',
+    )[0]!.value as Testnet
+    const runs = runsOf(experiment('testnet.groups.miner.client.env.GOGC: ["50", "off"]'))
+    expect(runs.map(run => testnetOfRun(withClient, run))).toMatchObject([
+      { value: { spec: { groups: [{ client: { env: { KEPT: 'a', GOGC: '50' } } }] } } },
+      { value: { spec: { groups: [{ client: { env: { KEPT: 'a', GOGC: 'off' } } }] } } },
+    ])
+  })
+
   test.each([
+    [
+      'testnet.groups.miner.client.env: [a]',
+      {
+        path: ['spec', 'variations', 'testnet.groups.miner.client.env'],
+        atKey: true,
+        message: '`groups.miner.client.env` holds a map, and only single values can vary',
+        fix: 'name one of its keys, as in `groups.miner.client.env.KEY`',
+      },
+    ],
     [
       'testnet.groups.miner.count: [3, 0]',
       {
