@@ -17,6 +17,7 @@ test.each([
 
 test.each([
   ['30 2 * * *', 'UTC', '2026-03-29T02:30:00Z'],
+  ['0 0 ? * mon', 'UTC', '2026-03-30T00:00:00Z'],
   // There is no half past two in the night of the change, so the schedule is due when the gap ends.
   ['30 2 * * *', 'Europe/Berlin', '2026-03-29T01:00:00Z'],
   ['30 2,3 * * *', 'Europe/Berlin', '2026-03-29T01:00:00Z'],
@@ -58,6 +59,8 @@ test.each([
   ['0 0 * *', false],
   ['0 0 0 * * *', false],
   ['@sometimes', false],
+  ['@midnight', false],
+  ['0 0 * * +mon', false],
 ])('the pattern for the API server judges %s as the operator does: %s', (cron, valid) => {
   expect([new RegExp(CRON_PATTERN).test(cron.toLowerCase()), problemOf(cron, 'UTC') === undefined]).toEqual([
     valid,

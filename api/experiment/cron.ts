@@ -36,7 +36,9 @@ export function problemOf(
   } catch (error) {
     return { of: 'cron', message: (error as Error).message.replace(/^CronPattern: /, '') }
   }
-  return undefined
+  // croner knows further forms, such as `@midnight`, which the API server would refuse.
+  const isKnownForm = new RegExp(CRON_PATTERN).test(cron.toLowerCase())
+  return isKnownForm ? undefined : { of: 'cron', message: 'uses a form that Trellis does not support' }
 }
 
 /** Returns the first scheduled time after `after`, in milliseconds since the epoch, or undefined if there is none. */
