@@ -2,7 +2,9 @@
 // known limit through which a run can pass although the client has a bug. Each `find` function is a row of table.ts,
 // and returns a sentence for the user if its limit applies to the run.
 
+import { can } from '../../../api/abilities.ts'
 import { plural } from '../../../foundation/text/format.ts'
+import { listed } from '../../../foundation/text/listed.ts'
 import { blockTimeLagMs } from '../../history/chain/block-interval.ts'
 import { validatorSetsIn } from '../../history/chain/validator-sets.ts'
 import type { RunHistory, Window } from '../../history/history.ts'
@@ -56,6 +58,16 @@ export function findLaggingBlockTimes({ record, windows }: RunHistory): string |
 export function findRootFromHeader({ record }: RunHistory): string | undefined {
   if (!record.testnet.readsRootFromHeader) return undefined
   return 'the state roots are those of the headers, so a node whose state differs from its header shows that only in its reads'
+}
+
+/**
+ * Finds nodes that are known only by their URLs and report no id. The record has the name of such a node as its id, and
+ * it shows their site by the lack of link rules.
+ */
+export function findNodesWithoutId({ record: { testnet } }: RunHistory): string | undefined {
+  const names = testnet.nodes.flatMap(({ name, peerId }) => (peerId === name ? name : []))
+  if (can(testnet, 'linkRules') || names.length < 2) return undefined
+  return `${listed(names)} report no id, so two of their addresses may lead to one node, which would hide a fork`
 }
 
 /** Finds blocks whose header was not compared with their content, on a chain where that is otherwise done. */

@@ -48,6 +48,13 @@ const setsUpTo30And = (height: number) =>
   })
 const skew = (from: number, to: number) => anotherFault({ kind: 'clock', offsetMs: -9_000 }, ['b'], from, to)
 
+const atUrls = testnet({ lacks: { linkRules: { reason: 'it knows only their URLs', fix: 'select containers' } } })
+const withoutIds =
+  (...unnamed: string[]): RecordChange =>
+  run => {
+    for (const node of run.testnet.nodes) if (unnamed.includes(node.name)) Object.assign(node, { peerId: node.name })
+  }
+
 const changingBlock =
   (hash: string, fields: Partial<BlockReading>): RecordChange =>
   run =>
@@ -164,6 +171,12 @@ const cases: Readonly<Record<string, readonly [text: string, applies: Run, ...ot
     skew(45_000, 50_000),
     all(steady, shownLate),
   ],
+  'Nodes without an id': [
+    'a, b report no id',
+    all(atUrls, withoutIds('a', 'b')),
+    all(atUrls, withoutIds('a')),
+    withoutIds('a', 'b'),
+  ],
   'State root from the header': ['those of the headers', testnet({ readsRootFromHeader: true }), all()],
   'Unchecked hashes': ["standard's value in `root`", root('0'), root('x')],
   'Kill of all nodes': ['all nodes were down together', restart('kill', names, true), restart('kill', names)],
@@ -273,6 +286,5 @@ describe('the page of the known limits', () => {
       'Emulated images',
       'Start scripts that detach the client',
       'Start scripts without `exec`',
-      'A node that is listed twice',
     ]))
 })

@@ -38,6 +38,7 @@ export const blindSpotRules: readonly BlindSpotRule[] = [
   { title: 'Unseen validator sets', weakens: ['validators'], find: blocks.findUnseenSets },
   { title: 'One validator with the quorum', weakens: ['validators'], find: blocks.findSoleQuorum },
   { title: 'Lagging block times', weakens: ['fork'], find: blocks.findLaggingBlockTimes },
+  { title: 'Nodes without an id', weakens: ['fork'], find: blocks.findNodesWithoutId },
   { title: 'State root from the header', weakens: ['state'], find: blocks.findRootFromHeader },
   { title: 'Unchecked hashes', weakens: ['results'], find: blocks.findUncheckedHashes },
   { title: 'Kill of all nodes', weakens: ['durability'], find: faults.findTotalOutage },
