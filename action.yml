@@ -53,14 +53,14 @@ runs:
         node-version: 26
         package-manager-cache: false
     # setup-node puts its Node first in PATH. The job's own PATH goes before it again, so that the clients and the later
-    # steps keep their Node.
+    # steps keep their Node. Node names its own path, because the shim of a version manager picks a Node by the folder.
     - name: Use that Node only for Trellis
       id: node
       shell: bash
       env:
         JOB_PATH: ${{ steps.job.outputs.path }}
       run: |
-        echo "TRELLIS_NODEJS=$(command -v node)" >> "$GITHUB_ENV"
+        echo "TRELLIS_NODEJS=$(node --print process.execPath)" >> "$GITHUB_ENV"
         [ "$PATH" = "$JOB_PATH" ] || echo "$JOB_PATH" >> "$GITHUB_PATH"
     - name: Install Trellis
       shell: bash

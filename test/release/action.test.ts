@@ -68,8 +68,9 @@ test.each([
 ])('a job with Node %s keeps its PATH, and Trellis gets Node 26', async (version, lacksNode) => {
   const cli = commandLine()
   onTestFinished(cli.remove)
-  const jobNode = join(cli.folder, cli.file('node', `#!/bin/sh\necho ${version}\n`))
-  chmodSync(jobNode, 0o755)
+  // The job's Node is a shim, as that of a version manager.
+  const shim = `#!/bin/sh\n[ "$1" = --version ] && echo ${version} || exec ${process.execPath} "$@"\n`
+  chmodSync(join(cli.folder, cli.file('node', shim)), 0o755)
   const jobPath = [cli.folder, process.env.PATH].join(delimiter)
   const files = Object.fromEntries(['OUTPUT', 'ENV', 'PATH'].map(name => [`GITHUB_${name}`, cli.file(name, '')]))
   const runStep = (id: string, PATH: string) =>
@@ -82,7 +83,7 @@ test.each([
   expect(cli.read('OUTPUT')).toBe(`path=${jobPath}\n${lacksNode ? 'lacks-node=true\n' : ''}`)
   // actions/setup-node puts the folder of its Node first.
   await runStep('node', lacksNode ? [dirname(process.execPath), jobPath].join(delimiter) : jobPath)
-  expect(cli.read('ENV')).toBe(`TRELLIS_NODEJS=${lacksNode ? process.execPath : jobNode}\n`)
+  expect(cli.read('ENV')).toBe(`TRELLIS_NODEJS=${process.execPath}\n`)
   expect(cli.read('PATH')).toBe(lacksNode ? `${jobPath}\n` : '')
 })
 
