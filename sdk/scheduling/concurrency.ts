@@ -1,6 +1,7 @@
 // Decides how many real runs execute at a time on this machine. A run mostly waits for blocks, so a client that needs
 // little CPU time leaves room for more runs.
-import { availableParallelism, cpus } from 'node:os'
+import { availableParallelism } from 'node:os'
+import { readBusyMs } from './busy-time.ts'
 import { OverloadLimit } from './overload-limit.ts'
 
 /** Until a run has shown what its nodes need, all testnets together get this many nodes for each core. */
@@ -27,14 +28,14 @@ const NODE_BYTES = 512 * 2 ** 20
 
 export interface MachineReading {
   readonly atMs: number
-  /** All processes of the machine have used this much CPU time so far. */
+  /** All processes that share our cores have used this much CPU time so far. */
   readonly busyMs: number
   readonly freeBytes: number
 }
 
 export const readMachine = (): MachineReading => ({
   atMs: performance.now(),
-  busyMs: cpus().reduce((sum, { times: { user, nice, sys, irq } }) => sum + user + nice + sys + irq, 0),
+  busyMs: readBusyMs(),
   freeBytes: process.availableMemory(),
 })
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { testnetAt } from '../../test/fixtures/sites.ts'
-import { Scheduler } from './scheduler.ts'
+import { Scheduler, whyOnlyOneCopy } from './scheduler.ts'
 
 test.each([
   [true, [expect.stringContaining('you may not list the ResourceQuotas')]],
@@ -13,4 +13,15 @@ test.each([
   await scheduler.run(testnet, async () => false, Boolean)
   scheduler.close()
   expect(warnings).toEqual(expected)
+})
+
+test('only a testnet that cannot be copied has a reason to take turns', () => {
+  const { testnet: compose } = testnetAt('compose')
+  const { testnet: withSubnet } = testnetAt('compose', {
+    compose: { files: ['compose.yaml'], subnets: ['192.0.2.0/24'] },
+  })
+  expect(whyOnlyOneCopy(testnetAt('process').testnet, false)).toBeUndefined()
+  expect(whyOnlyOneCopy(compose, false)).toBeUndefined()
+  expect(whyOnlyOneCopy(withSubnet, false)).toContain('fixed subnet')
+  expect(whyOnlyOneCopy(testnetAt('url').testnet, false)).toBe('Trellis does not start its nodes')
 })
