@@ -362,13 +362,18 @@ export interface Comparison {
   readonly combinations: number
   readonly runs: readonly ComparedRun[]
   /** The portable experiments of a folder that do not fit the testnet, and so were not run. */
-  readonly unfit?: readonly { readonly experiment: string; readonly reason: string }[]
+  readonly unfit?: readonly UnfitExperiment[]
   /** The options of the command that decide what its runs are, such as `--simulated`. */
   readonly options?: readonly string[]
   /** This field is present when these runs are one part of a suite. */
   readonly shard?: Shard
   /** The values of the runs that `--rerun` has left out. */
   readonly passedBefore?: readonly ComparedRun['values'][]
+}
+
+export interface UnfitExperiment {
+  readonly experiment: string
+  readonly reason: string
 }
 
 export interface Shard {

@@ -3,7 +3,8 @@ import type { ComparedRun, Comparison, Result } from '../../api/results/verdict.
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { judge } from '../verdict/judge.ts'
 import { compare, comparisonTable, shortNames } from './comparison.ts'
-import { runsJunit } from './formats/junit.ts'
+import { comparisonMarkdown } from './formats/comparison-markdown.ts'
+import { comparisonJunit, runsJunit } from './formats/junit.ts'
 import { comparisonHtml } from './html/comparison-page.ts'
 import { comparisonText } from './terminal/comparison-text.ts'
 
@@ -98,4 +99,25 @@ test('JUnit has a suite for each run, and its values', () => {
     'quick/sizes-3',
   ])
   expect(junit).toContain('<property name="limits.reorgDepth.atMost" value="2"/>')
+})
+
+test.each([
+  ['the terminal', (comparison: Comparison) => comparisonText(comparison, { color: false })],
+  ['Markdown', comparisonMarkdown],
+  ['HTML', comparisonHtml],
+  ['JUnit', comparisonJunit],
+])('%s says why a run that has passed was repeated', (_name, textOf) => {
+  const repeated = compare({ ...about, combinations: 1 }, [{ ...run(1, 40), repeatedAfter: 'the machine was late' }])
+  expect(textOf(repeated)).toContain('repeated after: the machine was late')
+})
+
+test('the files name each experiment that did not fit, and JUnit counts it as skipped', () => {
+  const unfit = [{ experiment: 'power-loss', reason: 'this machine forbids ptrace' }]
+  const suite = compare({ ...about, combinations: 0, unfit }, [])
+  expect(comparisonMarkdown(suite)).toContain('\n- power-loss: this machine forbids ptrace\n')
+  expect(comparisonHtml(suite)).toContain('<td>power-loss</td><td>this machine forbids ptrace</td>')
+  expect(comparisonJunit(suite)).toContain('<testsuites tests="1" failures="0" errors="0" skipped="1" ')
+  expect(comparisonJunit(suite)).toContain(
+    '<testcase classname="quick/power-loss" name="verdict" time="0"><skipped message="this machine forbids ptrace"/>',
+  )
 })

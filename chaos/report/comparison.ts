@@ -34,6 +34,19 @@ export function tallyText({ combinations, runs, unfit = [], passedBefore = [], s
   ].join(', ')
 }
 
+/** Returns what a table says about a run beside its figures: why it did not pass, and why it was repeated. */
+export const reasonsOf = ({ verdict, repeatedAfter }: Pick<ComparedRun, 'verdict' | 'repeatedAfter'>): string[] => [
+  ...(verdict.result === 'passed' ? [] : [verdict.reason]),
+  ...repetitionNote(repeatedAfter),
+]
+
+/** Returns a line with the reason of a run's first attempt, or no line if the run was not repeated. */
+export const repetitionNote = (repeatedAfter: string | undefined): string[] =>
+  repeatedAfter ? [`repeated after: ${repeatedAfter}`] : []
+
+/** The heading above the experiments that a suite has left out. */
+export const UNFIT_TITLE = 'Experiments that did not fit'
+
 /** This note explains the last columns of `comparisonTable`. */
 export const COMPARISON_NOTE = 'Reorg depth and lag in blocks; block rate and lag during the faults.'
 

@@ -1,7 +1,7 @@
 // The runs of a suite as Markdown, for the summary of a CI job or a comment on a pull request.
 
 import type { Comparison } from '../../../api/results/verdict.ts'
-import { COMPARISON_NOTE, comparisonTable, fidelityNote, tallyText } from '../comparison.ts'
+import { COMPARISON_NOTE, comparisonTable, fidelityNote, reasonsOf, tallyText, UNFIT_TITLE } from '../comparison.ts'
 import { resultWords } from '../outcome.ts'
 
 /** GitHub allows a summary 1 MiB, and `--seeds` can make thousands of runs. */
@@ -15,22 +15,24 @@ export const markdownText = (text: string): string => text.replace(/\s+/g, ' ').
 const row = (cells: readonly string[]): string => `| ${cells.map(markdownText).join(' | ')} |`
 
 /**
- * Returns a heading, the result and a table in which the runs that did not pass come first. The text ends with
- * a newline.
+ * Returns a heading, the result, a table in which the runs that did not pass come first, and the experiments that did
+ * not fit. The text ends with a newline.
  */
 export function comparisonMarkdown(comparison: Comparison): string {
-  const { experiment, testnet, result, runs } = comparison
+  const { experiment, testnet, result, runs, unfit = [] } = comparison
   const [head = [], ...cells] = comparisonTable(comparison)
   const rows = runs
-    .map(({ verdict }, index) => ({ hasPassed: verdict.result === 'passed', verdict, cells: cells[index] ?? [] }))
+    .map((run, index) => ({ hasPassed: run.verdict.result === 'passed', run, cells: cells[index] ?? [] }))
     .sort((a, b) => Number(a.hasPassed) - Number(b.hasPassed))
-    .map(({ hasPassed, verdict, cells }) => row([...cells, hasPassed ? '' : verdict.reason]))
+    .map(({ run, cells }) => row([...cells, reasonsOf(run).join('; ')]))
   const table = [row([...head, 'reason']), row([...head, ''].map(() => '---')), ...rows.slice(0, MAX_ROWS)]
+  const leftOut = unfit.map(({ experiment, reason }) => `- ${markdownText(`${experiment}: ${reason}`)}`)
   return `${[
     `### Trellis: ${markdownText(`${experiment} on ${testnet}`)}`,
     `**${resultWords[result]}:** ${tallyText(comparison)}`,
     table.join('\n'),
     ...(rows.length > MAX_ROWS ? [`And ${rows.length - MAX_ROWS} more.`] : []),
     ...[COMPARISON_NOTE, ...fidelityNote(comparison)].map(markdownText),
+    ...(leftOut.length > 0 ? [`#### ${UNFIT_TITLE}`, leftOut.join('\n')] : []),
   ].join('\n\n')}\n`
 }

@@ -2,18 +2,18 @@
 // and errors from it, and follow a case over time by its name. docs/guides/reports.md lists the names.
 
 import type { SearchReport } from '../../../api/results/search.ts'
-import type { ComparedRun, Comparison, Finding, Verdict } from '../../../api/results/verdict.ts'
+import type { ComparedRun, Comparison, Finding, UnfitExperiment, Verdict } from '../../../api/results/verdict.ts'
 import { required } from '../../../foundation/required.ts'
 import { clockText, sentenceOf } from '../../history/wording.ts'
 import { failedFindings } from '../../verdict/judge.ts'
 import { knownSentence } from '../../verdict/known-bugs.ts'
-import { tallyText } from '../comparison.ts'
+import { repetitionNote, tallyText } from '../comparison.ts'
 import { imageLines } from '../image-lines.ts'
 import { causeSuffix, remarkTexts } from '../outcome.ts'
 
 type ReportedVerdict = Omit<Verdict, 'fidelity'> & Partial<Verdict>
 type JudgedRun = Pick<ComparedRun, 'seconds'> &
-  Partial<Pick<ComparedRun, 'values'>> & { readonly verdict: ReportedVerdict }
+  Partial<Pick<ComparedRun, 'values' | 'repeatedAfter'>> & { readonly verdict: ReportedVerdict }
 
 /** A test suite that stands for no single run has none of these details. */
 const WITHOUT_DETAILS = { targets: [], phases: [], findings: [], remarks: [] }
@@ -38,31 +38,45 @@ export function searchJunit({ testnet, result, reason, seconds, finds }: SearchR
 
 /**
  * Returns a test suite for each run. If some were not run, a further test suite has an error, so that the file does not
- * look green.
+ * look green. An experiment that did not fit the testnet has a test suite whose only case is skipped.
  */
 export function comparisonJunit(comparison: Comparison): string {
-  const { testnet, runs, combinations } = comparison
+  const { testnet, runs, combinations, unfit = [] } = comparison
   const about = { experiment: 'not-run', testnet, reason: tallyText(comparison), result: 'inconclusive' } as const
   const rest = { verdict: { ...about, ...WITHOUT_DETAILS }, seconds: 0 }
-  return runsJunit(runs.length < combinations ? [...runs, rest] : runs)
+  const judged = runs.length < combinations ? [...runs, rest] : runs
+  return junitDocument([...judged.map(testSuite), ...unfit.map(each => skippedSuite(testnet, each))])
 }
 
 /** Returns a test suite for each run. The values that a suite has varied become its properties. */
-export function runsJunit(runs: readonly JudgedRun[]): string {
-  const all = runs.map(run => ({ ...run, counts: countsOf(run.verdict) }))
-  const sum = (countIn: (run: (typeof all)[number]) => number): number =>
-    all.reduce((total, run) => total + countIn(run), 0)
+export const runsJunit = (runs: readonly JudgedRun[]): string => junitDocument(runs.map(testSuite))
+
+interface TestSuite {
+  readonly name: string
+  readonly counts: Counts
+  readonly seconds: number
+  /** Each line is one element inside the test suite. */
+  readonly lines: readonly string[]
+}
+
+function junitDocument(suites: readonly TestSuite[]): string {
+  const sum = (countIn: (suite: TestSuite) => number): number =>
+    suites.reduce((total, suite) => total + countIn(suite), 0)
   const counts = {
-    tests: sum(run => run.counts.tests),
-    failures: sum(run => run.counts.failures),
-    errors: sum(run => run.counts.errors),
-    skipped: sum(run => run.counts.skipped),
+    tests: sum(suite => suite.counts.tests),
+    failures: sum(suite => suite.counts.failures),
+    errors: sum(suite => suite.counts.errors),
+    skipped: sum(suite => suite.counts.skipped),
   }
-  const seconds = sum(run => run.seconds)
+  const seconds = sum(suite => suite.seconds)
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites ${totals(counts, seconds)}>`,
-    ...all.flatMap(({ counts, ...run }) => testSuite(run, totals(counts, run.seconds))),
+    ...suites.flatMap(suite => [
+      `  <testsuite name=${quoted(suite.name)} ${totals(suite.counts, suite.seconds)}>`,
+      ...suite.lines.map(line => `    ${line}`),
+      '  </testsuite>',
+    ]),
     '</testsuites>',
     '',
   ].join('\n')
@@ -94,7 +108,7 @@ function outcomeOfVerdict(verdict: ReportedVerdict): string {
   return isUnexplained(verdict) ? `<failure type="verdict" message=${quoted(verdict.reason)}/>` : ''
 }
 
-function testSuite({ verdict, seconds, values }: JudgedRun, attributes: string): string[] {
+function testSuite({ verdict, seconds, values, repeatedAfter }: JudgedRun): TestSuite {
   const suite = [verdict.testnet, verdict.experiment, ...(values?.seed === undefined ? [] : [values.seed])].join('/')
   const outcome = outcomeOfVerdict(verdict)
   const { fidelity, result, cause, simulation } = verdict
@@ -105,18 +119,28 @@ function testSuite({ verdict, seconds, values }: JudgedRun, attributes: string):
     ...values,
     ...simulation,
   })
-  return [
-    `  <testsuite name=${quoted(suite)} ${attributes}>`,
-    `    <properties>${properties.map(([name, value]) => `<property name=${quoted(name)} value=${quoted(String(value))}/>`).join('')}</properties>`,
-    `    <testcase classname=${quoted(suite)} name="verdict" time="${seconds.toFixed(3)}">${outcome}${systemOut([verdict.reason, ...remarkTexts(verdict), ...imageLines(verdict)])}</testcase>`,
+  const notes = [verdict.reason, ...repetitionNote(repeatedAfter), ...remarkTexts(verdict), ...imageLines(verdict)]
+  const lines = [
+    `<properties>${properties.map(([name, value]) => `<property name=${quoted(name)} value=${quoted(String(value))}/>`).join('')}</properties>`,
+    `<testcase classname=${quoted(suite)} name="verdict" time="${seconds.toFixed(3)}">${outcome}${systemOut(notes)}</testcase>`,
     ...[...new Set([...failedFindings(verdict), ...verdict.findings])].map(finding => testCase(suite, finding)),
-    ...(verdict.known ?? []).map(
-      find =>
-        `    <testcase classname=${quoted(suite)} name="known-${find.symptom}" time="0"><skipped message=${quoted(knownSentence(find))}/></testcase>`,
-    ),
-    '  </testsuite>',
+    ...(verdict.known ?? []).map(find => skippedCase(suite, `known-${find.symptom}`, knownSentence(find))),
   ]
+  return { name: suite, counts: countsOf(verdict), seconds, lines }
 }
+
+function skippedSuite(testnet: string, { experiment, reason }: UnfitExperiment): TestSuite {
+  const name = `${testnet}/${experiment}`
+  return {
+    name,
+    counts: { tests: 1, failures: 0, errors: 0, skipped: 1 },
+    seconds: 0,
+    lines: [skippedCase(name, 'verdict', reason)],
+  }
+}
+
+const skippedCase = (suite: string, name: string, reason: string): string =>
+  `<testcase classname=${quoted(suite)} name=${quoted(name)} time="0"><skipped message=${quoted(reason)}/></testcase>`
 
 /** Names the test case by the finding's id, which does not change. The finding's title is in the output. */
 function testCase(suite: string, finding: Finding): string {
@@ -133,7 +157,7 @@ function testCase(suite: string, finding: Finding): string {
   else if (!passed)
     outcome = `<failure type=${quoted(id)} message=${quoted(sentenceOf(finding))}>${escaped(facts.join('\n'))}</failure>`
   const lines = [...(passed === false ? [] : facts), ...(output ? [output] : [])]
-  return `    <testcase classname=${quoted(suite)} name=${quoted(id)} time="0">${outcome}${systemOut(lines)}</testcase>`
+  return `<testcase classname=${quoted(suite)} name=${quoted(id)} time="0">${outcome}${systemOut(lines)}</testcase>`
 }
 
 const systemOut = (lines: readonly string[]): string =>

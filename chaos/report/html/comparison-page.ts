@@ -9,7 +9,16 @@ import {
   findingIds,
   type Verdict,
 } from '../../../api/results/verdict.ts'
-import { COMPARISON_NOTE, comparisonTable, fidelityNote, runLabel, tallyText, valuesText } from '../comparison.ts'
+import {
+  COMPARISON_NOTE,
+  comparisonTable,
+  fidelityNote,
+  reasonsOf,
+  runLabel,
+  tallyText,
+  UNFIT_TITLE,
+  valuesText,
+} from '../comparison.ts'
 import { fidelityDetails } from '../fidelity.ts'
 import { resultWords, untestedParts } from '../outcome.ts'
 import { htmlDocument } from './document.ts'
@@ -21,7 +30,7 @@ const MARKS_NOTE =
   '✔ passed, (✔) passed with a part untested, ✘ failed, ○ unknown, – could not be tested. An empty cell means that the run did not test this.'
 
 export function comparisonHtml(comparison: Comparison): string {
-  const { result, experiment, testnet, runs } = comparison
+  const { result, experiment, testnet, runs, unfit = [] } = comparison
   return htmlDocument(
     comparison,
     h(
@@ -34,6 +43,7 @@ export function comparisonHtml(comparison: Comparison): string {
     ),
     h(Section, { title: 'Runs' }, h(RunsTable, { comparison }), h(Note, null, COMPARISON_NOTE)),
     h(Section, { title: 'Checks' }, h(ChecksTable, { runs }), h(Note, null, MARKS_NOTE)),
+    unfit.length > 0 && h(Section, { title: UNFIT_TITLE }, h(UnfitTable, { unfit })),
     runs.map((run, index) => h(RunDetails, { run, index })),
   )
 }
@@ -47,13 +57,16 @@ const ReportLink = ({ path }: { path: string }) =>
 
 function RunsTable({ comparison }: { comparison: Comparison }) {
   const [head = [], ...figures] = comparisonTable(comparison)
-  const rows = comparison.runs.map(({ verdict, report }, index): ComponentChildren[] => [
+  const rows = comparison.runs.map((run, index): ComponentChildren[] => [
     ...(figures[index] ?? []),
-    report !== undefined && h(ReportLink, { path: report }),
-    verdict.result !== 'passed' && verdict.reason,
+    run.report !== undefined && h(ReportLink, { path: run.report }),
+    reasonsOf(run).join('; '),
   ])
   return h(ReportTable, { class: 'runs', rows: [[...head, 'report', 'reason'], ...rows] })
 }
+
+const UnfitTable = ({ unfit }: Required<Pick<Comparison, 'unfit'>>) =>
+  h(ReportTable, { rows: [['experiment', 'reason'], ...unfit.map(({ experiment, reason }) => [experiment, reason])] })
 
 function markOf(finding: Finding | undefined, hasUntestedPart: boolean): string {
   if (!finding) return '–'

@@ -2,7 +2,7 @@
 import type { Comparison } from '../../../api/results/verdict.ts'
 import { required } from '../../../foundation/required.ts'
 import { wrap } from '../../../foundation/text/width.ts'
-import { COMPARISON_NOTE, comparisonTable, fidelityNote, tallyText } from '../comparison.ts'
+import { COMPARISON_NOTE, comparisonTable, fidelityNote, reasonsOf, tallyText } from '../comparison.ts'
 import { distributionLines } from './distribution.ts'
 import { aligned, type LineOptions, lineStyleOf, resultLines } from './lines.ts'
 
@@ -18,10 +18,10 @@ export function comparisonText(comparison: Comparison, options: LineOptions): st
   // If the table is too wide, each row repeats the column titles.
   const withTitles = (row: readonly string[]): string => row.map((cell, column) => `${head[column]} ${cell}`).join(', ')
   const linesOfRuns = fits ? fitting.map(line => [line]) : rows.map(row => wrap(withTitles(row), columns))
-  const lines = comparison.runs.flatMap(({ verdict, repeatedAfter }, index) => [
+  const lines = comparison.runs.flatMap((run, index) => [
     ...required(linesOfRuns[index], 'the row of run', index),
-    ...[verdict.result !== 'passed' && verdict.reason, repeatedAfter && `repeated after: ${repeatedAfter}`]
-      .flatMap(text => (text ? wrap(text, columns - INDENT.length) : []))
+    ...reasonsOf(run)
+      .flatMap(text => wrap(text, columns - INDENT.length))
       .map(line => `${INDENT}${line}`),
   ])
   const onlySeedsDiffer = comparison.runs.every(({ values }) => Object.keys(values).join() === 'seed')
