@@ -45,15 +45,19 @@ function pastSuites(runsFolder: string): string[] {
 }
 
 /**
- * Writes the result in all formats into a new folder, and returns the folder. It deletes the oldest such folders.
+ * Creates the folder of a new suite, and returns it. It deletes the oldest such folders.
  * @throws the system's error
  */
-export function keepSuite(runsFolder: string, comparison: Comparison): string {
-  const folder = createRunFolder(join(runsFolder, SUITES_FOLDER), comparison.experiment, Date.now())
-  for (const { name, textOf } of Object.values(suiteFiles))
-    writeFileSync(join(folder, name), textOf(seenFrom(folder, comparison)))
+export function createSuiteFolder(runsFolder: string, name: string): string {
+  const folder = createRunFolder(join(runsFolder, SUITES_FOLDER), name, Date.now())
   for (const old of pastSuites(runsFolder).slice(KEPT_SUITES)) rmSync(old, { recursive: true, force: true })
   return folder
+}
+
+/** Writes the result in all formats into the folder of its suite. @throws the system's error */
+export function writeSuiteFolder(folder: string, comparison: Comparison): void {
+  for (const { name, textOf } of Object.values(suiteFiles))
+    writeFileSync(join(folder, name), textOf(seenFrom(folder, comparison)))
 }
 
 const values = z.record(z.string(), z.union([z.string(), z.number()]))

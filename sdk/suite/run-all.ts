@@ -5,7 +5,6 @@
 import type { ComparedRun } from '../../api/results/verdict.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { testnetFor } from '../../chaos/faults/testnet-for.ts'
-import { PreflightFailed } from '../../chaos/runner/phases/preflight.ts'
 import { isOnlyOverloaded, wasOverloaded } from '../../chaos/verdict/overload.ts'
 import type { RunDriver, RunRequest, StartedTestnet, StepListener, UpRequest } from '../driver.ts'
 import { InterruptedError, UsageError } from '../errors.ts'
@@ -15,6 +14,7 @@ import { type RunResult, run, verdictWithoutRecord } from '../run.ts'
 import { pruneRunFolders } from '../run-folder/store.ts'
 import { Scheduler } from '../scheduling/scheduler.ts'
 import { asCopy } from '../testnet-copies.ts'
+import { mayBeOfSlowness, mayHaveLackedRoom } from './repeat.ts'
 import { longestFirst, type SuiteRun } from './selection.ts'
 
 type SuiteRequest = RunRequest & Pick<SuiteRun, 'expectedMs'>
@@ -96,23 +96,8 @@ function tryToPrune(runsFolder: string): void {
   }
 }
 
-/**
- * `mayLackRoom` says that the run is inconclusive only because its machine was late, or its testnet was too slow to
- * start or to become steady.
- */
+/** `mayLackRoom` says that a busy machine can explain why the run is inconclusive (repeat.ts). */
 type OnResult<Request> = (request: Request, result: RunResult, mayLackRoom: boolean) => void
-
-const mayLackRoom = ({ verdict, record }: RunResult): boolean =>
-  verdict.result === 'inconclusive' &&
-  !record?.aborted &&
-  (isOnlyOverloaded(verdict) || (!record?.steady && wasOverloaded(verdict)))
-
-/**
- * Tells whether a busy machine may have caused the error. It can also make blocks later than the file says, which the
- * first phase of a run refuses.
- */
-const mayBeOfSlowness = (error: unknown): boolean =>
-  describeFailure(error).code === 'not-ready' || error instanceof PreflightFailed
 
 /** Holds the state that the runs of one command share. */
 class Suite<Request extends SuiteRequest> {
@@ -226,7 +211,7 @@ class Suite<Request extends SuiteRequest> {
       this.#isKept ||= onKept !== undefined && hasFailed
       // A run that another's failure has cut short counts as not run.
       if (!this.#failed.signal.aborted || result.verdict.result !== 'inconclusive')
-        onResult(request, result, mayLackRoom(result))
+        onResult(request, result, mayHaveLackedRoom(result))
       if (hasFailed && failsFast)
         this.#failed.abort(new InterruptedError('another run has failed', 'leave out --fail-fast'))
     } catch (error) {

@@ -1,7 +1,7 @@
 // Produces the output of `chaos run`, `chaos judge` and `chaos report`: the verdict on stdout, the report files and the
 // exit code.
 
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Command } from 'commander'
 import type { Coverage } from '../../../api/observing/coverage.ts'
@@ -100,6 +100,18 @@ export function reportCoverage(coverage: Coverage | undefined, options: ReportOp
   else terminal.err(`nothing was written for --coverage: ${why}`)
 }
 
+/** Writes the result of a suite into the files that the options name, as far as `isWanted` accepts them. */
+function writeComparison(comparison: Comparison, options: ReportOptions, isWanted = (_file: string) => true): void {
+  for (const [option, { textOf }] of Object.entries(suiteFiles)) {
+    const file = options[option as keyof typeof suiteFiles]
+    if (file && isWanted(file)) writeReport(file, textOf(seenFrom(dirname(file), comparison)))
+  }
+}
+
+/** Overwrites the reports that an earlier command has left. A pipe is left alone, so that it gets only one result. */
+export const replaceOlderReports = (comparison: Comparison, options: ReportOptions): void =>
+  writeComparison(comparison, options, file => statSync(file, { throwIfNoEntry: false })?.isFile() === true)
+
 /** Prints the table of a suite's runs, writes the requested reports and sets the exit code. */
 export function reportComparison(
   comparison: Comparison,
@@ -108,10 +120,7 @@ export function reportComparison(
   setExit: SetExit,
 ): void {
   const { output, verbose } = options
-  for (const [option, { textOf }] of Object.entries(suiteFiles)) {
-    const file = options[option as keyof typeof suiteFiles]
-    if (file) writeReport(file, textOf(seenFrom(dirname(file), comparison)))
-  }
+  writeComparison(comparison, options)
   if (output === 'json' || output === 'yaml') terminal.out(encodeOutput(comparison, output))
   else {
     if (verbose) for (const { verdict } of comparison.runs) terminal.out(formatVerdict(verdict, { verbose }, terminal))

@@ -7,15 +7,16 @@ import type { ComparedRun } from '../../../api/results/verdict.ts'
 import type { Testnet } from '../../../api/testnet/testnet.ts'
 import { coverageOfAll } from '../../../chaos/model/run-coverage.ts'
 import type { RunProgress } from '../../../chaos/progress/progress.ts'
-import { valuesText } from '../../../chaos/report/comparison.ts'
+import { compare, valuesText } from '../../../chaos/report/comparison.ts'
 import { resultWords } from '../../../chaos/report/outcome.ts'
 import type { RunResult } from '../../../sdk/run.ts'
 import { runFiles } from '../../../sdk/run-folder/files.ts'
 import { goSideBySide, type RunAllOptions, runAll } from '../../../sdk/suite/run-all.ts'
 import { SuiteDisplay } from '../../suite-display.ts'
+import { replaceOlderReports } from './reports.ts'
 import { type CommandPlan, type NumberedRun, simulatesSeeds } from './run-plan.ts'
 import type { RunCommand } from './run-setup.ts'
-import { keepResult } from './suite.ts'
+import { suiteWriter } from './suite.ts'
 
 type EndedRun = RunResult & Pick<ComparedRun, 'repeatedAfter'>
 type RunInFolder = Pick<ComparedRun, 'values' | 'verdict'> & { readonly folder: string }
@@ -63,6 +64,12 @@ export class RunsOutcome {
 export async function carryOutRuns(command: RunCommand, plan: CommandPlan): Promise<RunsOutcome> {
   const { options, driver, start, progress, stop, force } = command
   const outcome = new RunsOutcome()
+  const writeSuite =
+    plan.isCompared && !simulatesSeeds(options) ? suiteWriter(driver.runsFolder, plan.suite) : undefined
+  // All runs count as not run from the start. Otherwise a suite that is killed, or of which no run can begin, would
+  // leave the result of an earlier one for `--rerun`, `merge` and the CI system to read.
+  writeSuite?.([])
+  if (plan.isCompared) replaceOlderReports(compare(plan.suite, []), options)
   const { requests, suiteDisplay } = withDisplay(command, plan)
   const onKept = ({ metadata }: Testnet): void => {
     outcome.keptTestnet = metadata.name
@@ -83,9 +90,7 @@ export async function carryOutRuns(command: RunCommand, plan: CommandPlan): Prom
   try {
     await runAll(driver, requests, terms, stop)
   } finally {
-    // The folder is written even if no run could begin, so that this suite replaces the previous one.
-    if (plan.isCompared && !simulatesSeeds(options))
-      outcome.pageLine = keepResult(driver.runsFolder, plan.suite, outcome.runs)
+    outcome.pageLine = writeSuite?.(outcome.runs)
     suiteDisplay?.close()
   }
   progress.clear()

@@ -2,7 +2,7 @@
 
 import { basename, resolve } from 'node:path'
 import { valuesOf } from '../../../api/experiment/vary.ts'
-import type { Comparison } from '../../../api/results/verdict.ts'
+import type { Comparison, UnfitExperiment } from '../../../api/results/verdict.ts'
 import { testnetsIn } from '../../../api/testnet/several-testnets.ts'
 import { canHaveCoverage, runsClients, seedOf } from '../../../api/testnet/testnet.ts'
 import { seedOfTargets } from '../../../chaos/experiment/resolve.ts'
@@ -78,7 +78,7 @@ export function warnBeforeRuns(runs: readonly PlannedRun[], progress: Pick<StepL
  */
 async function planAll({ driver, sources, on, isFolder, progress, stop }: RunCommand) {
   const planned: SourcedRun[] = []
-  const unfit: { experiment: string; reason: string }[] = []
+  const unfit: UnfitExperiment[] = []
   await mapOrRefuseAll(sources, async ({ file, parsed, written }) => {
     const { name } = parsed.value.metadata
     try {
@@ -134,6 +134,8 @@ function identityOf(
     options: [
       ...(options.simulated ? ['--simulated'] : []),
       ...(options.seed ? ['--seed', options.seed] : []),
+      ...(options.for ? ['--for', options.for] : []),
+      ...(options.from ? ['--from', basename(options.from)] : []),
       ...(cluster ? ['--context'] : []),
     ],
   }

@@ -3,19 +3,20 @@
 
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import type { Comparison, Shard } from '../../../api/results/verdict.ts'
+import type { ComparedRun, Comparison, Shard } from '../../../api/results/verdict.ts'
 import { compare, valuesText } from '../../../chaos/report/comparison.ts'
 import type { RunRequest, StepListener } from '../../../sdk/driver.ts'
 import { UsageError } from '../../../sdk/errors.ts'
 import { whyOnlyOneCopy } from '../../../sdk/scheduling/scheduler.ts'
 import { shownPath } from '../../../sdk/shown-path.ts'
 import {
-  keepSuite,
+  createSuiteFolder,
   lastSuiteResult,
   readSuiteResult,
   type SuiteIdentity,
   suiteFiles,
   suiteText,
+  writeSuiteFolder,
 } from '../../../sdk/suite/results.ts'
 import { type SuiteRun, takeShard, withoutPassed } from '../../../sdk/suite/selection.ts'
 
@@ -78,13 +79,21 @@ export function jobsFor(
 }
 
 /**
- * Writes the folder of the suite, and returns a line that says where its report is. It never throws, so that a full
- * disk does not cost the user the result.
+ * Returns a function that writes the folder of the suite with the runs so far, and returns a line that says where its
+ * report is. That function never throws, so that a full disk does not cost the user the result.
  */
-export function keepResult(runsFolder: string, ...suiteAndRuns: Parameters<typeof compare>): string {
-  try {
-    return `report of all runs: ${shownPath(join(keepSuite(runsFolder, compare(...suiteAndRuns)), suiteFiles.report.name))}`
-  } catch (error) {
-    return `the folder of the suite cannot be written: ${(error as Error).message}`
+export function suiteWriter(
+  runsFolder: string,
+  suite: Omit<Comparison, 'result' | 'runs'>,
+): (runs: readonly ComparedRun[]) => string {
+  let folder: string | undefined
+  return runs => {
+    try {
+      folder ??= createSuiteFolder(runsFolder, suite.experiment)
+      writeSuiteFolder(folder, compare(suite, runs))
+      return `report of all runs: ${shownPath(join(folder, suiteFiles.report.name))}`
+    } catch (error) {
+      return `the folder of the suite cannot be written: ${(error as Error).message}`
+    }
   }
 }
