@@ -17,8 +17,8 @@ interface FirstRun {
   readonly seconds: number
   readonly exitCode: number
   readonly downloadedMiB: number
-  /** What it printed, with the seconds since its start. */
-  readonly lines: readonly { readonly at: number; readonly text: string }[]
+  /** What it printed. */
+  readonly lines: readonly string[]
 }
 
 async function runInClone(commit: string, script: string): Promise<FirstRun> {
@@ -39,35 +39,24 @@ async function runInClone(commit: string, script: string): Promise<FirstRun> {
       XDG_STATE_HOME: join(root, 'state'),
     }
     const began = performance.now()
-    const elapsed = (): number => (performance.now() - began) / 1_000
-    const lines: FirstRun['lines'][number][] = []
+    const lines: string[] = []
     const child = spawn('sh', ['-c', `npm run ${script} 2>&1`], { cwd, env, stdio: ['ignore', 'pipe', 'inherit'] })
-    createInterface(child.stdout).on('line', text => lines.push({ at: elapsed(), text }))
+    createInterface(child.stdout).on('line', text => lines.push(text))
     const [exitCode] = await once(child, 'close')
-    const seconds = elapsed()
+    const seconds = (performance.now() - began) / 1_000
     return { seconds, exitCode, lines, downloadedMiB: Number.parseInt((await $`du -sm ${npmCache}`).stdout, 10) }
   } finally {
     await rm(root, { recursive: true, force: true })
   }
 }
 
-/**
- * Returns the time outside the experiment, which lasts from the wait for a steady state until the testnet is taken
- * down.
- */
-function secondsOutside({ seconds, lines }: FirstRun): number {
-  const [from, to] = [/^steady state/, /^taking .* down/].map(line => lines.find(({ text }) => line.test(text))?.at)
-  if (!from || !to) throw new Error(`the demo ran no experiment:\n${lines.map(({ text }) => text).join('\n')}`)
-  return seconds - (to - from)
-}
-
 const compare =
-  (script: string, name: string, aim: string, secondsOf: (run: FirstRun) => number): Bench =>
+  (script: string): Bench =>
   async ({ say }) => {
     const measure = async (commit: string): Promise<FirstRun> => {
       const run = await runInClone(commit, script)
       say(`npm run ${script} at ${commit}: ${run.seconds.toFixed(0)} s, exit code ${run.exitCode}`)
-      if (run.exitCode !== 0) for (const { text } of run.lines.slice(-15)) say(`  ${text}`)
+      if (run.exitCode !== 0) for (const text of run.lines.slice(-15)) say(`  ${text}`)
       return run
     }
     const older = await measure(OLDER_COMMIT)
@@ -83,12 +72,9 @@ const compare =
       note: `exit code ${now.exitCode}, and ${older.exitCode} at ${OLDER_COMMIT}`,
     }
     return [
-      { ...row(name, 's', secondsOf), aim, ...failure },
+      { ...row(`\`npm run ${script}\` in a fresh clone`, 's', run => run.seconds), aim: '<= 1', ...failure },
       row(`${script}: downloads of npm`, 'MiB', run => run.downloadedMiB),
     ]
   }
 
-export const firstRun = inParts({
-  demo: compare('demo', 'demo: outside the experiment', '<= 1', secondsOutside),
-  test: compare('test', 'test: all of it', '<= 1', run => run.seconds),
-})
+export const firstRun = inParts({ demo: compare('demo'), test: compare('test') })

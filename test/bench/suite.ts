@@ -84,8 +84,14 @@ async function missedInSuite(testnet: string, trials: readonly Trial[], { say }:
       await cli.start(['chaos', 'run', 'bugs', '--on', cli.file('net.yaml', testnet), '-o', 'json']).ended,
     )
     for (const { values, verdict } of runs) say(`${values.experiment}: ${verdict.result}: ${verdict.reason}`)
-    const caught = runs.flatMap(({ values, verdict }) => (verdict.result === 'failed' ? values.experiment : []))
-    return trials.flatMap(({ bug = '' }) => (caught.includes(bug) ? [] : bug))
+    // Only the finding that is known to catch a bug counts, so that a wrong failure on a busy machine is no catch.
+    const isCaught = (bug: string): boolean =>
+      runs.some(
+        ({ values, verdict }) =>
+          values.experiment === bug &&
+          verdict.findings.some(({ id, passed }) => id === bugs[bug]!.caught[1] && passed === false),
+      )
+    return trials.flatMap(({ bug = '' }) => (isCaught(bug) ? [] : bug))
   } finally {
     await cli.remove()
   }

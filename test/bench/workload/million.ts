@@ -11,9 +11,13 @@ import { readRun } from '../../../sdk/recorded-run.ts'
 import { busyRun } from '../../fixtures/chaos/busy-run.ts'
 import { requireChromium, startChromium } from '../../support/chromium.ts'
 import { painted } from '../report-page.ts'
-import { against, type Bench } from '../row.ts'
+import { against, type Bench, median } from '../row.ts'
+import { checkoutOf } from '../versus/builds.ts'
 
 const OPERATIONS = 1_000_000
+/** The last build before the report was made of components. */
+const OLDER_COMMIT = 'c404069c'
+const OPENINGS = 7
 
 function timed<T>(work: () => T): [result: T, seconds: number] {
   const began = performance.now()
@@ -39,15 +43,38 @@ function measure(folder: string, count: number) {
   return { reading, judging, writing, report }
 }
 
+/** Writes the report of the same run with the code of the older build, and returns its path. */
+async function writeOlderReport(folder: string): Promise<string> {
+  const checkout = await checkoutOf(OLDER_COMMIT)
+  const paths = ['test/fixtures/chaos/busy-run.ts', 'chaos/verdict/judge.ts', 'chaos/report/html/page.ts']
+  const older = Object.assign({}, ...(await Promise.all(paths.map(path => import(join(checkout, path))))))
+  const record = older.busyRun(OPERATIONS)
+  const report = join(folder, 'older.html')
+  writeFileSync(report, older.verdictHtml(record, older.judge(record)))
+  return report
+}
+
+/** Opens the two reports in turns, and returns the median seconds until each is painted. */
+async function timeOpenings(reports: { readonly now: string; readonly older: string }) {
+  await using cleanup = new AsyncDisposableStack()
+  const chromium = cleanup.adopt(await startChromium(requireChromium()), ({ close }) => close())
+  const seconds = { now: [] as number[], older: [] as number[] }
+  for (let trial = 0; trial < OPENINGS; trial++)
+    for (const build of ['now', 'older'] as const) {
+      const page = await chromium.open(pathToFileURL(reports[build]).href)
+      seconds[build].push((await page.evaluate<number>(painted)) / 1_000)
+      await page.close()
+    }
+  return { now: median(seconds.now), older: median(seconds.older) }
+}
+
 export const millionOperations: Bench = async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'trellis-million-'))
   // The first one warms up the compiler.
   measure(folder.path, OPERATIONS / 100)
   const quarter = measure(folder.path, OPERATIONS / 4)
   const { reading, judging, writing, report } = measure(folder.path, OPERATIONS)
-  await using cleanup = new AsyncDisposableStack()
-  const chromium = cleanup.adopt(await startChromium(requireChromium()), ({ close }) => close())
-  const page = await chromium.open(pathToFileURL(report).href)
+  const opening = await timeOpenings({ now: report, older: await writeOlderReport(folder.path) })
   const judged = { value: judging, unit: 's' }
   return [
     against(reading, {
@@ -57,6 +84,11 @@ export const millionOperations: Bench = async () => {
     }),
     against(4 * quarter.judging, { name: '… against four times a quarter of them', ...judged, aim: 'about 1' }),
     { name: 'writing their report', value: writing, unit: 's' },
-    { name: 'opening it', value: (await page.evaluate<number>(painted)) / 1_000, unit: 's', aim: '<= 2 s' },
+    against(opening.older, {
+      name: `opening it, against ${OLDER_COMMIT}`,
+      value: opening.now,
+      unit: 's',
+      aim: '<= 1.2',
+    }),
   ]
 }
