@@ -43,7 +43,10 @@ export const CLOSE_GRACE_MS = 5_000
 export const QUEUE_BYTES = 32 * KIB
 /** Unread bytes of one stream above which the peer receives no further window. */
 export const READ_HIGH_WATER_BYTES = 256 * KIB
-/** The largest window of a stream. It must stay below 4 MiB, at which libp2p resets an unread stream. */
+/**
+ * The largest window of a stream. It must stay below 4 MiB, at which libp2p resets an unread stream. Yamux renews a
+ * window when half of it is used, so one stream fills a link that has up to half as many bytes in flight.
+ */
 export const MAX_STREAM_WINDOW_BYTES = 2 * MIB
 
 /** The most disconnected peers in libp2p's peer store. */
