@@ -130,7 +130,10 @@ export class Workload {
     }
   }
 
-  /** Sends and reads until the signal aborts. Requests that are open then get the outcome `unknown`. */
+  /**
+   * Sends and reads until the signal aborts, and then finishes the blocks that it is reading. Other requests that are
+   * still open get the outcome `unknown`.
+   */
   async run(signal: AbortSignal): Promise<void> {
     const { now } = this.#parts
     const opening = this.#open(signal).then(() => Promise.all([this.#keepFunded(signal), this.#generated?.run(signal)]))
@@ -140,6 +143,7 @@ export class Workload {
       recordAt = now() + REFRESH_MS
       this.#recordFacts()
     }
+    await this.#finishReadings()
     this.#ended.abort(new Error('the run ended before the answer came'))
     this.#step()
     await Promise.all([opening, pause(1)])
@@ -243,6 +247,16 @@ export class Workload {
   /** True if there is anything to check. The user's own workload needs the blocks too. */
   get #isActive(): boolean {
     return this.#traffic !== undefined || this.#parts.record.operations !== undefined
+  }
+
+  /**
+   * Waits for the open readings of blocks, for at most `SETTLE_MS`. The newest block is read first, so a run that ended
+   * amid them would leave an unread block below a read one, in which any missing transaction might be.
+   */
+  async #finishReadings(): Promise<void> {
+    const blocks = this.#reading?.blocks
+    for (let waitedMs = 0; blocks && !blocks.isIdle && waitedMs < SETTLE_MS; waitedMs += STEP_MS.least)
+      await pause(STEP_MS.least)
   }
 
   /** Keeps taking steps until no send and no reading of a block is open, for at most `SETTLE_MS`. */
