@@ -3,14 +3,27 @@
 import { rm } from 'node:fs/promises'
 import { Network, until } from '../support/network.ts'
 import type { PreparedChain } from '../support/prepared-chain.ts'
+import { cpuSeconds } from './process-usage.ts'
+
+export interface SyncTimes {
+  /** The time from the first request for headers to the last import. */
+  readonly seconds: number
+  /** The CPU time of the syncing node since its start, and that of all its peers in the same time. */
+  readonly ownCpuSeconds: number
+  readonly peersCpuSeconds: number
+}
 
 /**
- * Returns the seconds from the first request for headers to the last import. The node `full-0` begins with nothing; `full-1` and so
- * on have the chain. The miner is not started, so the chain does not grow.
+ * Measures one sync. The node `full-0` begins with nothing; `full-1` and so on have the chain. The miner is not started,
+ * so the chain does not grow.
  */
-export async function syncSeconds(chain: PreparedChain, peers: number): Promise<number> {
+export async function measureSync(chain: PreparedChain, peers: number): Promise<SyncTimes> {
   const network = await Network.create(chain.yaml)
   const servers = Array.from({ length: peers }, (_, index) => `full-${index + 1}`)
+  const cpuOf = async (names: readonly string[]): Promise<number> => {
+    const all = await Promise.all(names.map(name => cpuSeconds(network.node(name).process?.pid)))
+    return all.reduce((sum, each) => sum + each)
+  }
   try {
     for (const name of servers) {
       const { dataDir } = network.node(name)
@@ -21,6 +34,7 @@ export async function syncSeconds(chain: PreparedChain, peers: number): Promise<
     await until('the servers know each other', 20_000, async () =>
       (await network.statuses(servers)).every(({ peers: own }) => own && own.inbound + own.outbound === peers - 1),
     )
+    const peersCpuBefore = await cpuOf(servers)
     await network.start('full-0')
     await until(
       `full-0 to reach height ${chain.head.height}`,
@@ -29,10 +43,12 @@ export async function syncSeconds(chain: PreparedChain, peers: number): Promise<
       250,
       () => network.log('full-0'),
     )
+    const ownCpuSeconds = await cpuOf(['full-0'])
+    const peersCpuSeconds = (await cpuOf(servers)) - peersCpuBefore
     const log = () => network.log('full-0')
     await until('the end in the log', 5_000, async () => times(await log()) !== undefined, 100, log)
     const { started, finished } = times(await log())!
-    return (finished - started) / 1_000
+    return { seconds: (finished - started) / 1_000, ownCpuSeconds, peersCpuSeconds }
   } finally {
     await network.stop()
   }

@@ -1,14 +1,14 @@
 // Compares Trellis with other projects and with an older build of itself. They take turns on the same cores.
 import { stacks } from '../../../api/testnet/stacks.ts'
 import { packageFolder } from '../../../foundation/package-folder.ts'
-import { prepareChain } from '../../support/prepared-chain.ts'
+import { type PreparedChain, prepareChain } from '../../support/prepared-chain.ts'
 import { deliveryCases, LINK_MS, measureDelivery, NODES } from '../delivery.ts'
 import { largestSize } from '../ladder.ts'
 import { cpuPerTransaction, offerLoad, overload, transactionsIn } from '../load.ts'
 import { highestSustained, LOAD_MS } from '../load-rule.ts'
 import { figure } from '../report.ts'
 import { type Bench, median, percentile, type Row } from '../row.ts'
-import { syncSeconds } from '../sync.ts'
+import { measureSync, type SyncTimes } from '../sync.ts'
 import { checkoutOf, importMicroseconds, quickstartCost } from './builds.ts'
 import { flood } from './flood.ts'
 import { crowdOf, crowdSizes, crowdTrial, cutInHalves, quickstartOn } from './heal.ts'
@@ -31,21 +31,36 @@ const beside = (name: string, value: number, row: Omit<Row, 'peer' | 'ratio'>): 
   ratio: row.value / value,
 })
 
-const sync: Bench = async () => {
+async function withSyncChain(measure: (chain: PreparedChain) => Promise<Row[]>): Promise<Row[]> {
   const chain = await prepareChain({ blocks: SYNC_BLOCKS, transactionsPerBlock: 100, payloadBytes: 64, fullNodes: 5 })
-  try {
-    const fromOne = SYNC_BLOCKS / (await syncSeconds(chain, 1))
-    const theirs = await cometbftSync(SYNC_BLOCKS)
-    const fromFour = SYNC_BLOCKS / (await syncSeconds(chain, 4))
-    const unit = 'blocks/s'
-    return [
-      beside('CometBFT', theirs, { name: 'sync of blocks with 100 transactions', value: fromOne, unit, aim: '>= 1.5' }),
-      beside('from one peer', fromOne, { name: 'the same from four peers', value: fromFour, unit, aim: '>= 1' }),
-    ]
-  } finally {
-    await chain.remove()
-  }
+  return await measure(chain).finally(chain.remove)
 }
+
+const sync: Bench = () =>
+  withSyncChain(async chain => {
+    const value = SYNC_BLOCKS / (await measureSync(chain, 1)).seconds
+    const row = { name: 'sync of blocks with 100 transactions', value, unit: 'blocks/s', aim: '>= 1.5' }
+    return [beside('CometBFT', await cometbftSync(SYNC_BLOCKS), row)]
+  })
+
+/** The syncs from one and from four peers take turns, because two equal syncs differ by as much as these two do. */
+const fourPeers: Bench = ({ say, trials = 3 }) =>
+  withSyncChain(async chain => {
+    const one: SyncTimes[] = []
+    const four: SyncTimes[] = []
+    while (four.length < trials) {
+      one.push(await measureSync(chain, 1))
+      four.push(await measureSync(chain, 4))
+      say(`from one peer ${figure(one.at(-1)!.seconds)} s, from four ${figure(four.at(-1)!.seconds)} s`)
+    }
+    const row = (name: string, unit: string, read: (times: SyncTimes) => number): Row =>
+      beside('from one peer', median(one.map(read)), { name, unit, value: median(four.map(read)) })
+    return [
+      { ...row('sync from four peers', 'blocks/s', ({ seconds }) => SYNC_BLOCKS / seconds), aim: '>= 1' },
+      row('CPU time of the syncing node meanwhile', 's', times => times.ownCpuSeconds),
+      row('CPU time of its peers', 's', times => times.peersCpuSeconds),
+    ]
+  })
 
 const importCost: Bench = async () => [
   beside(`commit ${OLDER_COMMIT}:`, await importMicroseconds(await checkoutOf(OLDER_COMMIT)), {
@@ -174,6 +189,7 @@ const nodes: Bench = async ({ say }) => [
 const parts: Readonly<Record<string, Bench>> = {
   quickstart,
   sync,
+  'four-peers': fourPeers,
   import: importCost,
   load,
   flood,
