@@ -9,7 +9,7 @@ import type { VmParts } from './parts.ts'
 
 const execute = promisify(execFile)
 
-const applets = ['sh', 'mount', 'mkdir', 'insmod', 'cat', 'ping', 'sleep', 'reboot', 'cut', 'nsenter']
+const applets = ['sh', 'mount', 'mkdir', 'insmod', 'cat', 'ping', 'sleep', 'stty', 'reboot', 'cut', 'nsenter']
 /** In /tools, and to be called by that path: the shell prefers busybox's own `ip` and `tc` to others. */
 const tools = ['/usr/sbin/nft', '/usr/sbin/tc', '/usr/sbin/ip']
 const modules = ['sch_netem', 'sch_htb', 'sch_tbf', 'veth', 'bridge', 'nf_tables', 'nft_numgen', 'nft_objref']
@@ -46,6 +46,8 @@ mount -t sysfs sys /sys
 mount -t devtmpfs dev /dev
 for module in ${order.join(' ')}; do insmod /modules/$module.ko || echo "FAILED insmod $module"; done
 . /script
+# A change of the console's settings waits until its output is sent. The reboot would cut off the last lines.
+stty -echo
 reboot -f
 `
 
