@@ -115,7 +115,7 @@ type Missing = Omit<RuleViolation, 'path'>
 
 /**
  * Returns the place of a field that a matrix names. The name is a path below `spec`, in which the items of lists have
- * their names. A map takes any key, also one that the document does not have yet.
+ * their names. A map takes any key without a dot, also one that the document does not have yet.
  */
 function locate({ schema }: Kind<unknown>, document: unknown, field: string): { readonly at: Path } | Missing {
   let at: Path = ['spec']
@@ -172,12 +172,18 @@ function nameOf(item: unknown): string | undefined {
   return typeof name === 'string' ? name : undefined
 }
 
-/** Converts the value to the type that the schema of its field wants, because a matrix has `true` and `0.5` as text. */
+/**
+ * Converts the value to the type that the schema of its field wants. A matrix has `true` and `0.5` as text, and `50` as
+ * a number even if its field takes only text.
+ */
 function convertForSchema(schema: Kind<unknown>['schema'] | undefined, value: VariedValue): unknown {
-  if (typeof value !== 'string' || schema?.safeParse(value).success) return value
-  const plain = value === 'true' || value === 'false' ? value === 'true' : Number(value)
-  return schema?.safeParse(plain).success ? plain : value
+  if (schema?.safeParse(value).success) return value
+  const converted = typeof value === 'number' ? String(value) : fromText(value)
+  return schema?.safeParse(converted).success ? converted : value
 }
+
+const fromText = (text: string): boolean | number =>
+  text === 'true' || text === 'false' ? text === 'true' : Number(text)
 
 /** Returns a copy of the document with the value at that path. Missing parents are added. */
 function withValue(document: unknown, [part, ...rest]: Path, value: unknown): unknown {

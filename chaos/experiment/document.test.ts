@@ -210,7 +210,7 @@ spec:
 `,
       't.yaml',
     )[0]!.value as Testnet
-    const runs = runsOf(experiment('testnet.groups.miner.client.env.GOGC: ["50", "off"]'))
+    const runs = runsOf(experiment('testnet.groups.miner.client.env.GOGC: [50, "off"]'))
     expect(runs.map(run => testnetOfRun(withClient, run))).toMatchObject([
       { value: { spec: { groups: [{ client: { env: { KEPT: 'a', GOGC: '50' } } }] } } },
       { value: { spec: { groups: [{ client: { env: { KEPT: 'a', GOGC: 'off' } } }] } } },
