@@ -61,12 +61,12 @@ export function findRootFromHeader({ record }: RunHistory): string | undefined {
 }
 
 /**
- * Finds nodes that are known only by their URLs and report no id. The record has the name of such a node as its id, and
- * it shows their site by the lack of link rules.
+ * Finds nodes that are known only by their URLs and report no id. The record has the name of such a node as its id. It
+ * shows their site by the abilities: they are neither pods, nor can Trellis set their links.
  */
 export function findNodesWithoutId({ record: { testnet } }: RunHistory): string | undefined {
   const names = testnet.nodes.flatMap(({ name, peerId }) => (peerId === name ? name : []))
-  if (can(testnet, 'linkRules') || names.length < 2) return undefined
+  if (can(testnet, 'deletePod') || can(testnet, 'linkRules') || names.length < 2) return undefined
   return `${listed(names)} report no id, so two of their addresses may lead to one node, which would hide a fork`
 }
 

@@ -48,7 +48,8 @@ const setsUpTo30And = (height: number) =>
   })
 const skew = (from: number, to: number) => anotherFault({ kind: 'clock', offsetMs: -9_000 }, ['b'], from, to)
 
-const atUrls = testnet({ lacks: { linkRules: { reason: 'it knows only their URLs', fix: 'select containers' } } })
+const lack = { reason: 'it cannot', fix: 'run the nodes elsewhere' }
+const atUrls = testnet({ lacks: { linkRules: lack, deletePod: lack } })
 const withoutIds =
   (...unnamed: string[]): RecordChange =>
   run => {
@@ -175,7 +176,8 @@ const cases: Readonly<Record<string, readonly [text: string, applies: Run, ...ot
     'a, b report no id',
     all(atUrls, withoutIds('a', 'b')),
     all(atUrls, withoutIds('a')),
-    withoutIds('a', 'b'),
+    all(testnet({ lacks: { linkRules: lack } }), withoutIds('a', 'b')),
+    all(testnet({ lacks: { deletePod: lack } }), withoutIds('a', 'b')),
   ],
   'State root from the header': ['those of the headers', testnet({ readsRootFromHeader: true }), all()],
   'Unchecked hashes': ["standard's value in `root`", root('0'), root('x')],
