@@ -17,7 +17,9 @@ export type LocalErrorCode =
   | 'disk-full'
   | 'too-large'
   | 'no-permission'
+  // A node has crashed or cannot be started.
   | 'node-failed'
+  // The time for a start is over, and no node has crashed.
   | 'not-ready'
   | 'supervisor-gone'
   | 'interrupted'

@@ -34,6 +34,12 @@ export class InterruptedError extends UsageError {
   override readonly code = 'interrupted'
 }
 
+/** A testnet in a cluster is not ready in time, although none of its pods has crashed or reports a mistake. */
+export class SlowStartError extends UsageError {
+  override readonly name = 'SlowStartError'
+  override readonly code = 'not-ready'
+}
+
 /** Several inputs of one command were refused. */
 export class SeveralRefusals extends AggregateError {
   override readonly name = 'SeveralRefusals'

@@ -8,3 +8,6 @@ export class SetupError extends Error {
     this.fix = fix
   }
 }
+
+/** A command of the setup has not ended in time. */
+export class SetupTimeout extends SetupError {}

@@ -12,7 +12,7 @@ import { required } from '../../foundation/required.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import { recipes } from '../families/recipes.ts'
 import { pack, type SetupArchive } from './archive.ts'
-import { SetupError } from './error.ts'
+import { SetupError, SetupTimeout } from './error.ts'
 import { withCheckedIdentities } from './identities.ts'
 import type { RecipeParts } from './recipe.ts'
 
@@ -76,7 +76,7 @@ async function runStep(
   })
   signal?.throwIfAborted()
   const fix = 'raise `client.exec.startTimeout` if it needs more'
-  if (!exit) throw new SetupError(`${name} did not end within ${withinMs / 1_000} s`, fix)
+  if (!exit) throw new SetupTimeout(`${name} did not end within ${withinMs / 1_000} s`, fix)
   if (exit.code !== 0) throw new SetupError(`${name} ${endText(exit.code, exit.signal, stderr.trim() || stdout)}`)
   return { stdout, stderr }
 }

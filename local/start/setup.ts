@@ -4,7 +4,7 @@
 import type { NodeConfig } from '../../api/configs/node-config.ts'
 import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
 import { readSetupArchive, writeSetupArchive } from '../../clients/setup/archive.ts'
-import { SetupError } from '../../clients/setup/error.ts'
+import { SetupError, SetupTimeout } from '../../clients/setup/error.ts'
 import { identitiesIn } from '../../clients/setup/identities.ts'
 import { runSetup } from '../../clients/setup/run.ts'
 import { required } from '../../foundation/required.ts'
@@ -30,7 +30,8 @@ export async function setUp(configs: readonly (NodeConfig | SidecarConfig)[], si
     for (const config of configs) writeSetupArchive(config.dataDir, archive)
   } catch (error) {
     if (signal?.aborted) throw new LocalError('interrupted', 'interrupted during the setup', 'run it again')
-    throw error instanceof SetupError ? new LocalError('node-failed', error.message, error.fix) : error
+    if (!(error instanceof SetupError)) throw error
+    throw new LocalError(error instanceof SetupTimeout ? 'not-ready' : 'node-failed', error.message, error.fix)
   }
 }
 

@@ -46,12 +46,14 @@ test.each([
 test('a timeout names the nodes by state, and blames the machine only when nothing else explains it', () => {
   const starting = (name: string) => ({ name, state: 'starting' }) as const
   expect(notReadyError([starting('a-0'), starting('a-1')], 3, 4_000)).toMatchObject({
+    code: 'not-ready',
     message: '2 of 3 nodes are not ready after 4 s: a-0, a-1 are starting',
     fix: expect.stringContaining('start fewer nodes'),
   })
   expect(
     notReadyError([starting('a-0'), { ...starting('a-1'), exits: [exitAfter(['boom'])] }], 3, 4_000),
   ).toMatchObject({
+    code: 'node-failed',
     message: expect.stringContaining(
       'a-0 is starting; a-1 is starting (after a crash: it ended with exit code 1: boom)',
     ),

@@ -51,7 +51,7 @@ export function notReadyError(late: readonly StartingNode[], total: number, time
   })
   const remedy = explained.some(({ reason }) => reason) ? 'correct that' : 'start fewer nodes on this machine'
   return new LocalError(
-    'not-ready',
+    late.some(node => crashesOf(node).length > 0) ? 'node-failed' : 'not-ready',
     `${late.length} of ${pluralIs(total, 'node')} not ready after ${timeoutMs / 1_000} s: ${stateText(explained)}`,
     `${remedy}, or allow more time with \`up --timeout\``,
   )

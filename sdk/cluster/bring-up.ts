@@ -12,7 +12,7 @@ import { checkStored, testnets } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { processGroupsOf } from '../../testnet/services.ts'
 import type { TestnetFile } from '../documents.ts'
-import { InterruptedError, UsageError } from '../errors.ts'
+import { InterruptedError, SlowStartError, UsageError } from '../errors.ts'
 import { conditionRows } from '../model/cluster-report.ts'
 import type { Cluster } from './connect.ts'
 import { applyStored, assertInstalled, findClusterTestnet } from './testnet-objects.ts'
@@ -117,13 +117,13 @@ export async function waitReady(
     if (signal.aborted)
       throw new InterruptedError(`${name} is not ready yet: ${line}`, `it keeps running without this command; ${down}`)
     const toleratedMs = seen ? patienceMs(last) : Number.POSITIVE_INFINITY
-    if (!Number.isFinite(toleratedMs)) workedAt = performance.now()
-    if (performance.now() - started > timeoutMs || performance.now() - workedAt > toleratedMs)
-      throw new UsageError(
-        `${name} is not ready after ${Math.round(Math.min(timeoutMs, performance.now() - started) / 1_000)} s: ${line}`,
-        `it keeps running without this command; ${cluster.command(`status ${name}`)} shows its status, ${down}`,
-        'not-ready',
-      )
+    const isBroken = Number.isFinite(toleratedMs)
+    if (!isBroken) workedAt = performance.now()
+    if (performance.now() - started > timeoutMs || performance.now() - workedAt > toleratedMs) {
+      const problem = `${name} is not ready after ${Math.round(Math.min(timeoutMs, performance.now() - started) / 1_000)} s: ${line}`
+      const fix = `it keeps running without this command; ${cluster.command(`status ${name}`)} shows its status, ${down}`
+      throw isBroken ? new UsageError(problem, fix, 'not-ready') : new SlowStartError(problem, fix)
+    }
     await pause(POLL_EVERY_MS, signal)
   }
 }

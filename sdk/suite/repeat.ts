@@ -7,21 +7,23 @@ import type { RunRecord } from '../../chaos/journal/record.ts'
 import { PreflightFailed } from '../../chaos/runner/phases/preflight.ts'
 import { isOnlyOverloaded } from '../../chaos/verdict/overload.ts'
 import { LocalError } from '../../local/errors.ts'
-import { UsageError } from '../errors.ts'
+import { SlowStartError } from '../errors.ts'
 import type { RunResult } from '../run.ts'
 
 /**
  * Tells whether a run is inconclusive only because its machine was late. That includes a testnet that did not become
- * steady while the machine was late, but not one that stood still on a quiet machine.
+ * steady while it lost most of its time to a late machine. A short delay, as when several testnets start together, does
+ * not explain that.
  */
 export function mayHaveLackedRoom({ verdict, record }: Pick<RunResult, 'verdict' | 'record'>): boolean {
   if (verdict.result !== 'inconclusive' || record?.aborted) return false
-  return isOnlyOverloaded(verdict) || (record !== undefined && !record.steady && wasEverLate(record))
+  return isOnlyOverloaded(verdict) || (record !== undefined && !record.steady && wasMostlyLate(record))
 }
 
-function wasEverLate(record: RunRecord): boolean {
+function wasMostlyLate(record: RunRecord): boolean {
   const history = historyOf(record)
-  return lateMs(history, { from: history.began, to: history.ended }) > 0
+  const { began, ended } = history
+  return lateMs(history, { from: began, to: ended }) > (ended - began) / 2
 }
 
 /**
@@ -30,6 +32,7 @@ function wasEverLate(record: RunRecord): boolean {
  * that crashes at its start.
  */
 export function mayBeOfSlowness(error: unknown): boolean {
-  if (error instanceof LocalError || error instanceof UsageError) return error.code === 'not-ready'
-  return error instanceof PreflightFailed
+  if (error instanceof LocalError) return error.code === 'not-ready'
+  if (error instanceof PreflightFailed) return error.mayBeOfSlowness
+  return error instanceof SlowStartError
 }

@@ -1,7 +1,7 @@
 // Writes and reads the results of suites. A suite is a command with several runs. Each suite writes a folder, and
 // `--rerun` and `chaos merge` read earlier results.
 
-import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { z } from 'zod'
 import type { Comparison } from '../../api/results/verdict.ts'
@@ -56,6 +56,8 @@ export function createSuiteFolder(runsFolder: string, name: string): string {
 
 /** Writes the result in all formats into the folder of its suite. @throws the system's error */
 export function writeSuiteFolder(folder: string, comparison: Comparison): void {
+  // Newer suites may have pruned the folder while this one ran.
+  mkdirSync(folder, { recursive: true })
   for (const { name, textOf } of Object.values(suiteFiles))
     writeFileSync(join(folder, name), textOf(seenFrom(folder, comparison)))
 }

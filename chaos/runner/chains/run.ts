@@ -173,7 +173,10 @@ class Run {
       }).catch(error => {
         this.#abortAll(error)
         throw error instanceof PreflightFailed && !this.#isAlone
-          ? new PreflightFailed(error.problems.map(text => `${target.testnet.name}: ${text}`))
+          ? new PreflightFailed(
+              error.problems.map(text => `${target.testnet.name}: ${text}`),
+              error,
+            )
           : error
       }),
     )

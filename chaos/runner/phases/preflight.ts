@@ -22,10 +22,13 @@ import type { Session } from '../session.ts'
 /** The experiment cannot run on this testnet. This is a problem of usage or of the environment, and not a verdict. */
 export class PreflightFailed extends Error {
   readonly problems: readonly string[]
-  constructor(problems: readonly string[]) {
+  /** True if a busy machine can cause the problems, so that they may be gone on a quieter one. */
+  readonly mayBeOfSlowness: boolean
+  constructor(problems: readonly string[], { mayBeOfSlowness = false } = {}) {
     super(problems.join('\n'))
     this.name = 'PreflightFailed'
     this.problems = problems
+    this.mayBeOfSlowness = mayBeOfSlowness
   }
 }
 
@@ -39,7 +42,7 @@ export function withPayers(refusal: PreflightFailed, records: readonly RunRecord
     const chain = records.length > 1 ? ` (${record.testnet.name})` : ''
     return recordedPayers(record, routes).map(payer => `before it refused the run, Trellis spent from ${payer}${chain}`)
   })
-  return spent.length > 0 ? new PreflightFailed([...refusal.problems, ...spent]) : refusal
+  return spent.length > 0 ? new PreflightFailed([...refusal.problems, ...spent], refusal) : refusal
 }
 
 /**

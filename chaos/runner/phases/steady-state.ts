@@ -135,7 +135,7 @@ async function settleInterval(session: Session, begun: number): Promise<boolean>
       return isConfirmed && now() - begun >= baselineBlocks(testnet) * declaredMs ? {} : undefined
     }
     const { contradiction } = (await sampler.until(compared, begun + COMPARING_SHARE * withinMs, signal)) ?? {}
-    if (contradiction) throw new PreflightFailed([contradiction])
+    if (contradiction) throw new PreflightFailed([contradiction], { mayBeOfSlowness: true })
   }
   if (testnet.blockIntervalFrom !== 'measurement') return true
   const usable = (): MeasuredInterval | undefined => {

@@ -135,7 +135,7 @@ function identityOf(
       ...(options.simulated ? ['--simulated'] : []),
       ...(options.seed ? ['--seed', options.seed] : []),
       ...(options.for ? ['--for', options.for] : []),
-      ...(options.from ? ['--from', basename(options.from)] : []),
+      ...(options.from ? ['--from', options.from] : []),
       ...(cluster ? ['--context'] : []),
     ],
   }

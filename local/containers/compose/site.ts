@@ -225,13 +225,14 @@ export function composeSite(options: SiteOptions): NodeSite {
         const { name } = failed ?? node
         const found: { state: string; reason?: string; waitsFor?: string | undefined } | undefined =
           await handleOf(name).readiness()
-        if (!failed && found?.state !== 'unable' && Date.now() < began + readyTimeoutMs(testnet)) continue
+        const cannotRun = failed !== undefined || found?.state === 'unable'
+        if (!cannotRun && Date.now() < began + readyTimeoutMs(testnet)) continue
         const reason = handleOf(name).status.reason ?? found?.reason ?? found?.waitsFor ?? 'it does not answer'
         const fix = failed
           ? `see whether Compose alone can run it; ${OUTSIDE_ADVICE}`
           : 'check `containers.port` and `client.exec`, or raise its `startTimeout`'
         throw new LocalError(
-          'node-failed',
+          cannotRun ? 'node-failed' : 'not-ready',
           `${name} did not start: ${reason}`,
           fix,
           programOutput(folder, name).slice(-SHOWN_LINES),
