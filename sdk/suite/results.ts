@@ -15,6 +15,8 @@ import { createRunFolder, datedNamesIn } from '../run-folder/store.ts'
 
 const SUITES_FOLDER = 'suites'
 const KEPT_SUITES = 20
+/** This file has the paths of a suite's files. They are not in its result, which is also read on other machines. */
+const ORIGIN_FILE = '.origin'
 /** A verdict takes about 20 kB. */
 const MAX_RESULT_BYTES = 256 * 2 ** 20
 
@@ -54,10 +56,14 @@ export function createSuiteFolder(runsFolder: string, name: string): string {
   return folder
 }
 
-/** Writes the result in all formats into the folder of its suite. @throws the system's error */
-export function writeSuiteFolder(folder: string, comparison: Comparison): void {
+/**
+ * Writes the result in all formats into the folder of its suite. `origin` has the paths of the suite's files.
+ * @throws the system's error
+ */
+export function writeSuiteFolder(folder: string, comparison: Comparison, origin: string): void {
   // Newer suites may have pruned the folder while this one ran.
   mkdirSync(folder, { recursive: true })
+  writeFileSync(join(folder, ORIGIN_FILE), origin)
   for (const { name, textOf } of Object.values(suiteFiles))
     writeFileSync(join(folder, name), textOf(seenFrom(folder, comparison)))
 }
@@ -117,16 +123,20 @@ export type SuiteIdentity = Pick<Comparison, 'experiment' | 'testnet' | 'options
 export const suiteText = ({ experiment, testnet, options = [] }: SuiteIdentity): string =>
   `${experiment} on ${testnet}${options.length > 0 ? ` with ${options.join(' ')}` : ''}`
 
-/** Returns the last result of this suite. @throws UsageError */
-export function lastSuiteResult(runsFolder: string, about: SuiteIdentity): Comparison {
+/**
+ * Returns the last result of this suite that came from the same files, because two projects may use the same names.
+ * @throws UsageError
+ */
+export function lastSuiteResult(runsFolder: string, about: SuiteIdentity, origin: string): Comparison {
   const last = pastSuites(runsFolder)
     .values()
-    .filter(folder => existsSync(join(folder, suiteFiles.reportJson.name)))
+    .filter(folder => [suiteFiles.reportJson.name, ORIGIN_FILE].every(name => existsSync(join(folder, name))))
+    .filter(folder => readFileSync(join(folder, ORIGIN_FILE), 'utf8') === origin)
     .map(readSuiteResult)
     .find(result => suiteText(result) === suiteText(about))
   if (last) return last
   throw new UsageError(
-    `no suite ${suiteText(about)} has left its result on this machine`,
+    `no suite ${suiteText(about)} from these files has left its result on this machine`,
     'name the file of its --report-json after --rerun',
   )
 }

@@ -24,10 +24,14 @@ export function expectedMsOf({ faults }: Pick<ExperimentPlan, 'faults'>): number
 export const longestFirst = <Run extends Pick<SuiteRun, 'expectedMs'>>(runs: readonly Run[]): Run[] =>
   runs.toSorted((a, b) => b.expectedMs - a.expectedMs)
 
-/** Returns the runs of one shard, in their order. Each run goes to the shard that has the least work so far. */
+/**
+ * Returns the runs of one shard, in their order. Each run goes to the shard that has the least work so far. `content`
+ * is that of the suite's files. It goes into the shard's digest, so that a merge refuses shards of other files.
+ */
 export function takeShard<Run extends SuiteRun>(
   runs: readonly Run[],
   { number, of }: Pick<Shard, 'number' | 'of'>,
+  content = '',
 ): { readonly runs: Run[]; readonly shard: Shard } {
   const shards = Array.from({ length: of }, () => ({ ms: 0, runs: new Set<Run>() }))
   for (const run of longestFirst(runs)) {
@@ -35,7 +39,8 @@ export function takeShard<Run extends SuiteRun>(
     least.ms += run.expectedMs
     least.runs.add(run)
   }
-  const suite = hash('sha256', JSON.stringify(runs.map(({ values, expectedMs }) => [values, expectedMs]))).slice(0, 16)
+  const allRuns = runs.map(({ values, expectedMs }) => [values, expectedMs])
+  const suite = hash('sha256', JSON.stringify([allRuns, content])).slice(0, 16)
   return {
     runs: runs.filter(run => shards[number - 1]?.runs.has(run)),
     shard: { number, of, suite, suiteRuns: runs.length },

@@ -77,6 +77,19 @@ test.each([
   expect(await cli.run('chaos', 'merge', ...files)).toMatchObject({ code: 3, stderr: expect.stringMatching(message) })
 })
 
+test('neither a merge nor --rerun takes the result of another testnet of the same name', async () => {
+  const other = ['chaos', 'run', 'suite', '--on', cli.file('three.yaml', testnet.replace('count: 2', 'count: 3'))]
+  expect(await cli.run(...other, '--simulated', '--rerun')).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('from these files'),
+  })
+  await cli.run(...other, '--simulated', '--shard', '1/2', '--report-json', 'three-1.json')
+  expect(await cli.run('chaos', 'merge', 'three-1.json', 'shard-2.json')).toMatchObject({
+    code: 3,
+    stderr: expect.stringContaining('shards of different suites'),
+  })
+})
+
 test('the first failure can end a suite, and the next one runs only what did not pass', async () => {
   const first = await runSuite('--fail-fast --jobs 1')
   expect(first.stdout).toContain('1 of 3 runs passed, 1 failed, 1 not run')

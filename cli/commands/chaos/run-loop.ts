@@ -65,7 +65,7 @@ export async function carryOutRuns(command: RunCommand, plan: CommandPlan): Prom
   const { options, driver, start, progress, stop, force } = command
   const outcome = new RunsOutcome()
   const writeSuite =
-    plan.isCompared && !simulatesSeeds(options) ? suiteWriter(driver.runsFolder, plan.suite) : undefined
+    plan.isCompared && !simulatesSeeds(options) ? suiteWriter(driver.runsFolder, plan.suite, plan.origin) : undefined
   // All runs count as not run from the start. Otherwise a suite that is killed, or of which no run can begin, would
   // leave the result of an earlier one for `--rerun`, `merge` and the CI system to read.
   writeSuite?.([])

@@ -1,5 +1,6 @@
 // The second step of `trellis chaos run`: it decides which runs take place, and how many of them at a time.
 
+import { readFileSync, statSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import { valuesOf } from '../../../api/experiment/vary.ts'
 import type { Comparison, UnfitExperiment } from '../../../api/results/verdict.ts'
@@ -20,14 +21,14 @@ import type { ShownRun } from '../../suite-display.ts'
 import { runWarningText } from '../../views/experiment-plan.ts'
 import { checkReports } from './reports.ts'
 import { type RunCommand, type RunOptions, whatNeedsOperator } from './run-setup.ts'
-import { jobsFor, selectRuns } from './suite.ts'
+import { jobsFor, type SuiteSource, selectRuns } from './suite.ts'
 
 /** `name` is the name of the experiment. It is set only for the experiments of a folder. */
 type SourcedRun = PlannedRun & Pick<RunRequest, 'written'> & { readonly name?: string }
 /** `index` is the run's position among all runs, including those that `--shard` and `--rerun` leave out. */
 export type NumberedRun = RunRequest & SuiteRun & ShownRun & { readonly index: number }
 
-export interface CommandPlan {
+export interface CommandPlan extends Pick<SuiteSource, 'origin'> {
   /** There is one entry for each experiment and each combination of its variations. */
   readonly planned: readonly PlannedRun[]
   /** This command carries out these runs. */
@@ -51,10 +52,12 @@ export async function planCommand(command: RunCommand): Promise<CommandPlan> {
   const isCompared = isFolder || Boolean(experiment.spec.variations ?? options.seeds ?? options.shard ?? options.rerun)
   const about = { ...identityOf(command, planned), ...(isFolder && { unfit }) }
   const all = requestsOf(planned, options, isCompared, commonRequestFields(command))
-  const { runs, ...selection } = selectRuns(all, options, about, driver.runsFolder)
+  const source = suiteSourceOf(command)
+  const { runs, ...selection } = selectRuns(all, options, about, driver.runsFolder, source)
   const jobs = chooseJobs(command, runs)
   checkReports({ ...options, record: runs[0]?.recordFile })
-  return { planned, runs, jobs, isCompared, suite: { ...about, ...selection, combinations: runs.length } }
+  const suite = { ...about, ...selection, combinations: runs.length }
+  return { planned, runs, jobs, isCompared, suite, origin: source.origin }
 }
 
 /**
@@ -138,6 +141,16 @@ function identityOf(
       ...(options.from ? ['--from', options.from] : []),
       ...(cluster ? ['--context'] : []),
     ],
+  }
+}
+
+function suiteSourceOf({ file, sources, on, options }: RunCommand): SuiteSource {
+  // `--on` may also name a testnet that runs, or a pipe that cannot be read again.
+  const path = typeof on === 'object' ? options.on : undefined
+  const testnetFile = path && statSync(path, { throwIfNoEntry: false })?.isFile() ? resolve(path) : undefined
+  return {
+    origin: JSON.stringify([resolve(file), testnetFile]),
+    content: JSON.stringify([sources.map(({ written }) => written), testnetFile && readFileSync(testnetFile, 'utf8')]),
   }
 }
 

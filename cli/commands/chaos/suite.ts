@@ -30,6 +30,14 @@ export interface SuiteOptions {
   readonly rerun?: string | true
 }
 
+/** Tells apart the files of two suites that have the same names. */
+export interface SuiteSource {
+  /** The paths of the files on this machine. They stay the same when the user corrects a file before `--rerun`. */
+  readonly origin: string
+  /** What the files contain. It is the same on all machines that run a shard. */
+  readonly content: string
+}
+
 /**
  * Selects the runs according to `--shard` and `--rerun`. It also returns what the suite's result says about the runs
  * that were left out.
@@ -40,10 +48,11 @@ export function selectRuns<Run extends SuiteRun>(
   { shard, rerun }: SuiteOptions,
   about: SuiteIdentity,
   runsFolder: string,
+  { origin, content }: SuiteSource,
 ): Pick<Comparison, 'shard' | 'passedBefore'> & { readonly runs: readonly Run[] } {
-  const selected = shard ? takeShard(all, shard) : { runs: all }
+  const selected = shard ? takeShard(all, shard, content) : { runs: all }
   if (!rerun) return selected
-  const earlier = rerun === true ? lastSuiteResult(runsFolder, about) : readSuiteResult(rerun)
+  const earlier = rerun === true ? lastSuiteResult(runsFolder, about, origin) : readSuiteResult(rerun)
   if (suiteText(earlier) !== suiteText(about))
     throw new UsageError(
       `${rerun} is the result of ${suiteText(earlier)}, and not of ${suiteText(about)}`,
@@ -85,12 +94,13 @@ export function jobsFor(
 export function suiteWriter(
   runsFolder: string,
   suite: Omit<Comparison, 'result' | 'runs'>,
+  origin: string,
 ): (runs: readonly ComparedRun[]) => string {
   let folder: string | undefined
   return runs => {
     try {
       folder ??= createSuiteFolder(runsFolder, suite.experiment)
-      writeSuiteFolder(folder, compare(suite, runs))
+      writeSuiteFolder(folder, compare(suite, runs), origin)
       return `report of all runs: ${shownPath(join(folder, suiteFiles.report.name))}`
     } catch (error) {
       return `the folder of the suite cannot be written: ${(error as Error).message}`
