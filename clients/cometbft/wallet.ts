@@ -22,6 +22,13 @@ import {
 const KEYS = 31
 const MAX_VALUE_BYTES = 32
 
+interface Application {
+  /** Whether it is one of the built-in stores of keys. */
+  readonly isStore: boolean
+  /** Whether a query shows its state between two blocks. */
+  readonly isReadable: boolean
+}
+
 /** Returns a value as the journal has it: a long one as its beginning and a digest. */
 const shortValue = (value: Buffer): string =>
   value.length > MAX_VALUE_BYTES
@@ -48,13 +55,22 @@ export function keyValueWallet(calls: CometbftCalls, genesisHash: string, prefix
     return has(key) ? [{ key, set: shortValue(transaction.subarray(end + 1)) }] : []
   }
 
-  /** Recognizes kvstore and e2e by their answers. The result is not kept, because an upgrade can change it. */
-  async function readApplication() {
+  /**
+   * This is what the application was when a run last asked for the terms. An upgrade can change it, but each start of a
+   * client gets a new wallet.
+   */
+  let application: Application | undefined
+
+  /** Recognizes kvstore and e2e by their answers. */
+  async function readApplication(): Promise<Application> {
     const { data, version = '', app_version } = (await askCometbft(calls.target, 'abci_info')).response
     const isStore = app_version === '1' && (data ? /^\{"size":\d+\}$/.test(data) : await answersLikeE2e())
     // Before ABCI 2.0 a query can run between two transactions of a block.
-    return { isStore, isReadable: isStore && version.startsWith('2.') }
+    application = { isStore, isReadable: isStore && version.startsWith('2.') }
+    return application
   }
+
+  const knownApplication = async (): Promise<Application> => application ?? (await readApplication())
 
   /** Returns whether the application answers a query for an absent key as e2e does: with that key and no value. */
   async function answersLikeE2e(): Promise<boolean> {
@@ -97,7 +113,7 @@ export function keyValueWallet(calls: CometbftCalls, genesisHash: string, prefix
       }))
     },
     async query(queries) {
-      const reads = queries.some(({ kind }) => kind === 'read') && (await readApplication()).isReadable
+      const reads = queries.some(({ kind }) => kind === 'read') && (await knownApplication()).isReadable
       return await answerQueries(calls, queries, reads ? storeReader : undefined)
     },
     async results(wanted) {
@@ -107,7 +123,7 @@ export function keyValueWallet(calls: CometbftCalls, genesisHash: string, prefix
       let each = (results instanceof Error ? undefined : results.txs_results) ?? []
       // A node may discard its results. In the built-in applications every transaction of a block succeeds.
       if (results instanceof RpcError && results.message.includes('not persisting'))
-        each = (await readApplication()).isStore ? transactions.map(() => ({ code: 0 })) : []
+        each = (await knownApplication()).isStore ? transactions.map(() => ({ code: 0 })) : []
       if (each.length !== transactions.length) return null
       const executions = each.map((result, index) => {
         const transaction = required(transactions[index], 'transaction', index)
