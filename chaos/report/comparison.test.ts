@@ -121,3 +121,16 @@ test('the files name each experiment that did not fit, and JUnit counts it as sk
     '<testcase classname="quick/power-loss" name="verdict" time="0"><skipped message="this machine forbids ptrace"/>',
   )
 })
+
+test('JUnit counts the runs that passed before --rerun as skipped', () => {
+  const suite = compare({ ...about, combinations: 0, passedBefore: [{ experiment: 'halves', percent: '34%' }] }, [])
+  expect(comparisonJunit(suite)).toContain('<testsuites tests="1" failures="0" errors="0" skipped="1" ')
+  expect(comparisonJunit(suite)).toContain(
+    '<testcase classname="quick/halves, percent 34%" name="verdict" time="0"><skipped message="it passed before"/>',
+  )
+})
+
+test('a shard without runs says why it has none', () => {
+  const suite = compare({ ...about, combinations: 0, shard: { number: 4, of: 4, suite: 'a', suiteRuns: 3 } }, [])
+  expect(comparisonMarkdown(suite)).toContain('nothing to run in shard 4/4, because the suite has only 3 runs')
+})

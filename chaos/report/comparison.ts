@@ -19,6 +19,8 @@ export function compare(suite: Omit<Comparison, 'result' | 'runs'>, runs: readon
 export function tallyText({ combinations, runs, unfit = [], passedBefore = [], shard }: Comparison): string {
   if (combinations === 0 && passedBefore.length > 0)
     return `nothing to run again, because ${plural(passedBefore.length, 'run')} passed before`
+  if (combinations === 0 && shard)
+    return `nothing to run in shard ${shard.number}/${shard.of}, because the suite has only ${plural(shard.suiteRuns, 'run')}`
   const count = (result: Result): number => runs.filter(({ verdict }) => verdict.result === result).length
   const others = [
     [count('failed'), 'failed'],

@@ -7,7 +7,7 @@ import { required } from '../../../foundation/required.ts'
 import { clockText, sentenceOf } from '../../history/wording.ts'
 import { failedFindings } from '../../verdict/judge.ts'
 import { knownSentence } from '../../verdict/known-bugs.ts'
-import { repetitionNote, tallyText } from '../comparison.ts'
+import { repetitionNote, runLabel, tallyText } from '../comparison.ts'
 import { imageLines } from '../image-lines.ts'
 import { causeSuffix, remarkTexts } from '../outcome.ts'
 
@@ -38,14 +38,19 @@ export function searchJunit({ testnet, result, reason, seconds, finds }: SearchR
 
 /**
  * Returns a test suite for each run. If some were not run, a further test suite has an error, so that the file does not
- * look green. An experiment that did not fit the testnet has a test suite whose only case is skipped.
+ * look green. An experiment that did not fit the testnet has a test suite whose only case is skipped, and so has a run
+ * that `--rerun` has left out.
  */
 export function comparisonJunit(comparison: Comparison): string {
-  const { testnet, runs, combinations, unfit = [] } = comparison
+  const { experiment, testnet, runs, combinations, unfit = [], passedBefore = [] } = comparison
   const about = { experiment: 'not-run', testnet, reason: tallyText(comparison), result: 'inconclusive' } as const
   const rest = { verdict: { ...about, ...WITHOUT_DETAILS }, seconds: 0 }
   const judged = runs.length < combinations ? [...runs, rest] : runs
-  return junitDocument([...judged.map(testSuite), ...unfit.map(each => skippedSuite(testnet, each))])
+  const earlier = passedBefore.map(values => ({
+    experiment: runLabel({ experiment, ...values }),
+    reason: 'it passed before',
+  }))
+  return junitDocument([...judged.map(testSuite), ...[...earlier, ...unfit].map(each => skippedSuite(testnet, each))])
 }
 
 /** Returns a test suite for each run. The values that a suite has varied become its properties. */
