@@ -61,7 +61,7 @@ const MAX_OCCURRENCES = 3
 /** The search gives up on a point after this many `misses`, or this many `doubts`. */
 export const MAX_TRIES = 2
 /** A node that was down for this many block intervals has to catch up. */
-const BEHIND_BLOCKS = 5
+export const BEHIND_BLOCKS = 5
 /**
  * Once the client has started, the call must come within this many block intervals or this time, whichever is longer.
  */

@@ -10,7 +10,7 @@ import { type FaultChoices, tenthsText } from '../faults/choices.ts'
 import { nameOfKind, type WrittenFault } from './candidate.ts'
 import { BRIEFLY_DOWN, type CrashPoint, crashAt, crashFor, failpointOf, waitingPoints } from './crash-points.ts'
 import type { StageDraw } from './draw.ts'
-import { drawSituation, type StageSituation, shortSilences, situations } from './situations.ts'
+import { atEffect, drawSituation, EFFECT_BLOCKS, type StageSituation, shortSilences, situations } from './situations.ts'
 
 /** In this many block intervals, a node reaches a point, has a short fault and is back. */
 const POINT_BLOCKS = 4.5
@@ -45,43 +45,52 @@ const pointAt = (points: readonly CrashPoint[], index: number): CrashPoint =>
  * Makes each fault wait for the end of the fault before, and then for its crash point. A point with `during: run`
  * counts only once the node has a new block.
  */
-const atPoints = ({ points, group, choose }: StageTerms, faults: readonly WrittenFault[]): WrittenFault[] =>
+const atPoints = (
+  { points, group, choose }: StageTerms,
+  faults: readonly WrittenFault[],
+  opening?: WrittenFault,
+): WrittenFault[] =>
   faults.map((fault, index) => {
-    const previous = faults[index - 1]
+    const previous = faults[index - 1] ?? opening
     const failpoint = failpointOf(pointAt(points, index), group, choose.space.testnet)
     return { ...fault, when: { ...(previous && { after: previous.name }), ...failpoint } }
   })
 
-const crashesFor = ({ points, mayLosePower }: StageTerms): WrittenFault[] =>
-  points.map((point, index) => ({ ...crashFor(point, mayLosePower, index + 1), duration: BRIEFLY_DOWN }))
+type Silence = (typeof shortSilences)['pauses' | 'cut']
 
-/** Returns the form in which the first node at each point crashes, or has the `silence`, while the situation lasts. */
-const during = (
-  situation: StageSituation,
-  count: number,
-  silence?: (typeof shortSilences)['pauses' | 'cut'],
-): CrashForm => ({
+/**
+ * Returns the form in which the first node at each point crashes, or has the `silence`, while the situation lasts. A
+ * fault can wait for only one event. So the stage opens with such a fault on any validator, which waits for the
+ * situation's effect, and the points follow that one.
+ */
+const during = (situation: StageSituation, count: number, silence?: Silence): CrashForm => ({
   takes: [count, 'steps'],
   kinds: [situation.kind, silence?.kind ?? 'kill'],
   draw(terms) {
-    const { points, choose } = terms
+    const { points, mayLosePower, choose } = terms
     const { running, faultsFor } = drawSituation(situation, choose)
     const group = terms.group.filter(node => running.some(({ name }) => name === node))
-    const faults = silence
-      ? points.map((_, index) => ({
-          name: `${nameOfKind(silence.kind)}-${index + 1}`,
-          duration: tenthsText(choose.blocks(silence.lasts)),
-          ...silence.action(),
-        }))
-      : crashesFor(terms)
+    if (group.length === 0) return []
+    const shortFault = (point: CrashPoint, number: number): WrittenFault =>
+      silence
+        ? {
+            name: `${nameOfKind(silence.kind)}-${number}`,
+            duration: tenthsText(choose.blocks(silence.lasts)),
+            ...silence.action(),
+          }
+        : { ...crashFor(point, mayLosePower, number), duration: BRIEFLY_DOWN }
+    const when = atEffect(situation.effect, group, choose)
+    const select = { names: [choose.chance.pick(group)] }
+    const opening = when && { ...shortFault(pointAt(points, 0), points.length + 1), when, select }
     // Each point is hit twice. The first hit comes while the nodes still recover from the previous fault. The second
     // comes at a new height, and mostly hits its proposer, which tends to reach the point first.
     const repeat = { times: 2, every: tenthsText(choose.blocks(POINT_BLOCKS)) }
-    const hits = atPoints(
-      { ...terms, group },
-      faults.map(fault => ({ ...fault, repeat, select: { pick: 'event-node' } })),
+    const faults = points.map(
+      (point, index): WrittenFault => ({ ...shortFault(point, index + 1), repeat, select: { pick: 'event-node' } }),
     )
-    return group.length > 0 ? [...faultsFor(choose.blocks(POINT_BLOCKS * repeat.times * points.length)), ...hits] : []
+    const blocks = EFFECT_BLOCKS + POINT_BLOCKS * (1 + repeat.times * points.length)
+    const hits = atPoints({ ...terms, group }, faults, opening)
+    return [...faultsFor(choose.blocks(blocks)), ...(opening ? [opening] : []), ...hits]
   },
 })
 
@@ -95,7 +104,11 @@ const alone: CrashForm = {
 /**
  * All nodes crash when the first one reaches the point. No peer is then further ahead and could supply what it lost.
  */
-const together: CrashForm = { takes: [1, 'commits'], draw: terms => atPoints(terms, crashesFor(terms)) }
+const together: CrashForm = {
+  takes: [1, 'commits'],
+  draw: terms =>
+    atPoints(terms, [{ ...crashFor(pointAt(terms.points, 0), terms.mayLosePower, 1), duration: BRIEFLY_DOWN }]),
+}
 
 /**
  * All nodes but one crash at the point, before they have stored a block. That one node runs for `HEAD_START_MS` longer,
@@ -126,26 +139,16 @@ const ahead: CrashForm = {
   },
 }
 
-/**
- * Successive runs take turns between these lists of forms. A run has as many `stages` as its time allows, and then the
- * `closing` ones. The first run is mostly about the points of a running validator, because those writes store what it
- * has signed and committed.
- */
-const RUNS: readonly Record<'stages' | 'closing', readonly CrashForm[]>[] = [
-  {
-    stages: [ahead, ahead, together, together, alone, alone, ahead],
-    closing: [during(situations.lastingBareQuorum, 14)],
-  },
-  {
-    stages: [
-      during(situations.unevenLinks, 2, shortSilences.cut),
-      during(situations.unevenLinks, 2),
-      during(situations.unevenLinks, 2, shortSilences.pauses),
-      during(situations.bareQuorum, 3),
-    ].flatMap(form => [alone, alone, alone, form]),
-    closing: [],
-  },
-]
+/** A stage with a situation takes this many points. */
+const POINTS_UNDER_STRAIN = 2
+/** Each sort of short fault meets each situation. The crashes come first, because a short search has only one run. */
+const STRAINED = [undefined, shortSilences.cut, shortSilences.pauses].flatMap(silence =>
+  [situations.unevenLinks, situations.bareQuorum].map(situation => during(situation, POINTS_UNDER_STRAIN, silence)),
+)
+/** A run has this many rounds. Each crashes all nodes but one, all nodes and one node, and then has a situation. */
+const ROUNDS = 3
+/** A run ends with a bare quorum, in which it goes through the steps of a block with a dozen points. */
+const CLOSING = during(situations.lastingBareQuorum, 12)
 /** A form that is refused this often does not suit the testnet, and one node crashes alone instead. */
 const FORM_ATTEMPTS = 3
 
@@ -159,7 +162,7 @@ interface RunTerms {
 }
 
 /**
- * Returns the stages of a run. They prefer the points that are still undecided, and the first occurrence of a call to a
+ * Returns the stages of a run, which has as many of them as its time allows. They prefer the points that are still undecided, and the first occurrence of a call to a
  * later one.
  */
 export function crashRun(all: readonly CrashPoint[], { run, turn, unfinished, kinds, chance }: RunTerms) {
@@ -197,6 +200,7 @@ export function crashRun(all: readonly CrashPoint[], { run, turn, unfinished, ki
         : []
     }
   }
-  const { stages, closing } = required(RUNS[turn % RUNS.length], 'the forms of turn', turn)
-  return { closing: closing.flatMap(stageOf), stages: stages.flatMap(stageOf) }
+  const strained = (round: number) => required(STRAINED[round % STRAINED.length], 'the form of round', round)
+  const rounds = Array.from({ length: ROUNDS }, (_, round) => [ahead, together, alone, strained(turn * ROUNDS + round)])
+  return { closing: [CLOSING].flatMap(stageOf), stages: rounds.flat().flatMap(stageOf) }
 }

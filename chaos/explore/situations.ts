@@ -166,7 +166,7 @@ export const everyPair = (among: readonly StageSituation[], series: Readonly<Rec
   among.map(situation => ({ situation, series: Object.values(series) }))
 
 /** A situation takes about this many block intervals to have its effect, and a round takes as many to fail. */
-const EFFECT_BLOCKS = 4
+export const EFFECT_BLOCKS = 4
 /**
  * From this attempt on, each series may be left out by chance, because the chain may not have to survive one of them.
  */

@@ -97,11 +97,6 @@ const CALM_BLOCKS = { first: 8, most: 256 }
 const PAST_TIMER = 1.1
 
 const { unevenLinks, slowLinks, slowDisks, noQuorum, lastingBareQuorum } = situations
-/**
- * Validators crash while the quorum needs each of them. If one of them does not catch up by itself, the chain halts,
- * whereas a spare validator would keep the chain going and hide that.
- */
-const NEEDED_CRASH: Strain = { situation: lastingBareQuorum, series: [shortCrashes.kills] }
 
 /** A search begins with these themes. */
 export const OPENING: readonly ThemeName[] = ['plain', 'old chain', 'no restart']
@@ -224,7 +219,7 @@ class ThemeDraws {
   /** Heights take several rounds, or find no quorum, while nodes crash. */
   #failedRounds(): Theme | undefined {
     const stages = this.#stagesUnderStrain(everyPair([noQuorum, slowLinks, unevenLinks, slowDisks], shortCrashes))
-    const closing = this.#stagesUnderStrain(everyPair([lastingBareQuorum], shortCrashes))
+    const closing = this.#crashesAtBareQuorum()
     return stages.length > 0 ? { name: 'failed rounds', stages, closing } : undefined
   }
 
@@ -238,7 +233,7 @@ class ThemeDraws {
       ...this.#stagesUnderStrain(everyPair([slowDisks], shortCrashes)),
       ...repeated.map(kind => this.#repeatingStage(kind)),
     ]
-    const closing = this.#stagesUnderStrain(everyPair([lastingBareQuorum], shortCrashes))
+    const closing = this.#crashesAtBareQuorum()
     return stages.length > 0 ? { name: 'one validator', stages, closing, hasOneValidator: true } : undefined
   }
 
@@ -277,7 +272,7 @@ class ThemeDraws {
     if (isDeterministic) return { name: 'mixed', stages: [], closing: this.#stagesFromDeck(kinds, 1, 1) }
     const longShare = (turn + 1) % LONG_FAULTS.everyRun === 0 ? LONG_FAULTS.share : 0
     const [last, ...stages] = this.#stagesFromDeck(kinds, this.#mixedStages(turn), longShare)
-    const bare = this.#chance('end').is(BARE_QUORUM_SHARE) ? this.#stagesUnderStrain([NEEDED_CRASH]) : []
+    const bare = this.#chance('end').is(BARE_QUORUM_SHARE) ? this.#crashesAtBareQuorum() : []
     return { name: 'mixed', stages, closing: [required(last, 'the last stage of a mixed run'), ...bare] }
   }
 
@@ -338,6 +333,14 @@ class ThemeDraws {
       .map(({ situation, series }) => ({ situation, series: series.filter(isAllowed) }))
       .filter(({ situation, series }) => isAllowed(situation) && series.length > 0)
       .map(strain => (choose, attempt) => drawStrain(strain, choose, attempt))
+  }
+
+  /**
+   * Returns a last stage in which validators crash while the quorum needs each of them. If one does not catch up by
+   * itself, the chain halts, whereas a spare validator would keep the chain going and hide that.
+   */
+  #crashesAtBareQuorum(): StageDraw[] {
+    return this.#stagesUnderStrain(everyPair([lastingBareQuorum], shortCrashes))
   }
 
   /** Returns the validator that all repeating stages of this run hit. */

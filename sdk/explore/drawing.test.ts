@@ -184,10 +184,21 @@ describe('once a run has shown crash points', () => {
   })
 
   test('a bare quorum crashes at every step of a block, and does not wait for a rare call', () => {
-    const [down, ...crashes] = stagesOf(searchWithPoints().plan.draw(3)!.faults).at(-1)!
+    const [down, _opening, ...crashes] = stagesOf(searchWithPoints().plan.draw(3)!.faults).at(-1)!
     expect(isLasting(down!)).toBe(true)
     const steps = crashes.map(({ fault: { when } }) => `${when!.file} ${when!.occurrence ?? 1}`)
     expect(new Set(steps)).toEqual(new Set(['wal 1', 'wal 2', 'blocks 1']))
+  })
+
+  test('in a situation, the first point is awaited only after a fault that has waited for its effect', () => {
+    const strained = stagesIn(searchWithPoints().plan.draw(3)!.candidate).filter(stage => stage.length > 2)
+    expect(strained.map(([, opening]) => opening?.when?.event)).toEqual([
+      'stalled',
+      'finalized',
+      'stalled',
+      'finalized',
+    ])
+    for (const [, opening, hit] of strained) expect(hit?.when).toMatchObject({ event: 'disk', after: opening?.name })
   })
 
   test('a run reserves only the points for which it has time', () => {

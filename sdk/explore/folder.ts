@@ -19,7 +19,7 @@ import { shellLine } from '../shell-line.ts'
 import type { CommonSettings } from './settings.ts'
 
 const SEARCH_STATE_FILE = 'search.json'
-const STATE_VERSION = 6
+const STATE_VERSION = 7
 
 /** Matches the names that a search gives to its files and folders. */
 const OWN_NAME = /^(\d+-.+|unconfirmed|search\.json|coverage\.lcov)$/

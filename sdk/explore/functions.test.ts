@@ -30,8 +30,11 @@ function searchWithCorpus(options: Parameters<typeof searchOf>[1] = {}, own: obj
   const search = searchOf(own, { asWritten: true, ...options }, 3_600_000)
   const { testnet } = search.candidateWith([])
   const regular = Array.from({ length: 100 }, (_, number) => `step${number}`)
+  const starting = Array.from({ length: 100 }, (_, number) => ({ name: `open${number}`, during: ['start' as const] }))
   const withLoad = { ...testnet, spec: { ...testnet.spec, load: { rate: 7 } } }
-  search.state.corpus = [{ testnet: withLoad, values: { load: '7/s' }, newLines: 300, regular, stages, uses: 0 }]
+  search.state.corpus = [
+    { testnet: withLoad, values: { load: '7/s' }, newLines: 300, regular, starting, stages, uses: 0 },
+  ]
   return search
 }
 const written = (run?: CheckedCandidate): WrittenFault[] => run?.candidate.experiment.spec.faults ?? []
@@ -51,7 +54,7 @@ test('such a run has the settings that reached new code', () => {
 
 test('it kills, holds and cuts the power at regular functions, one after the other', () => {
   const regular = written(first).filter(({ when }) => when?.name?.startsWith('step'))
-  expect(regular).toHaveLength(35)
+  expect(regular).toHaveLength(24)
   for (const kind of ['kill', 'hold', 'powerLoss']) expect(regular.some(fault => kind in fault)).toBe(true)
   expect(regular[1]).toMatchObject({
     when: { after: regular[0]?.name, during: 'run', delay: '0.3s' },
@@ -63,7 +66,15 @@ test('a stage comes again with failpoints at the functions of its recovery', () 
   const [kill, ...added] = stageWith('replay')
   expect(kill).toMatchObject({ at: '0.3s', kill: {} })
   const phases = Object.fromEntries(added.map(({ when }) => [when?.name, when?.during]))
-  expect(phases).toEqual({ replay: 'start', repair: 'start', fetch: 'catch-up' })
+  expect(phases).toEqual({ replay: 'start', repair: 'start', fetch: 'catch-up', redial: undefined })
+})
+
+test('a validator is killed, and meets the functions that every start runs', () => {
+  const stages = stagesIn(first.candidate).filter(stage => namesIn(stage).some(name => name.startsWith('open')))
+  expect(stages).toHaveLength(4)
+  const awaiting = { when: { event: 'function', during: 'start' }, select: { pick: 'event-node' } }
+  for (const stage of stages)
+    expect(stage).toMatchObject([{ duration: '5s', kill: {} }, awaiting, awaiting, awaiting, awaiting])
 })
 
 test('a function of the shutdown is only held', () => {
@@ -78,8 +89,8 @@ test('a function of a sync from nothing is awaited after the wipe', () => {
 test('a later run takes the functions that were not drawn yet', () => {
   const { plan } = searchWithCorpus()
   const [earlier = [], later = []] = [4, 7].map(run => namesIn(written(plan.draw(run))))
-  expect(later.filter(name => name.startsWith('step') && earlier.includes(name))).toEqual([])
-  expect(later).toContain('redial')
+  const ofLists = later.filter(name => /^(step|open)/.test(name))
+  expect([ofLists.length, ofLists.filter(name => earlier.includes(name))]).toEqual([40, []])
 })
 
 test('only the kinds that the user names follow a function', () => {
@@ -95,7 +106,7 @@ test('a smaller form keeps the function of each fault, and their order', () => {
   const smaller = [...simplifications(checked)].map(({ candidate }) => candidate.experiment.spec.faults)
   const { after: _, ...alone } = stage[4]!.when!
   expect(smaller).toContainEqual([{ ...stage[4], when: alone }])
-  const withoutSecond = smaller.find(faults => faults.length === 6 && faults[1]?.name === stage[2]?.name)
+  const withoutSecond = smaller.find(faults => faults.length === 5 && faults[1]?.name === stage[2]?.name)
   expect(withoutSecond?.[1]?.when).toEqual({ ...stage[2]?.when, after: stage[0]?.name })
 })
 

@@ -21,7 +21,7 @@ const coverageOf = (times: Record<string, number>): Coverage => ({
             name,
             line,
             ranAfterMs,
-            during: ['run'],
+            during: [/open|init/.test(name) ? 'start' : 'run'],
             ...(name === 'commit' && { isRegular: true }),
           })),
         },
@@ -64,6 +64,12 @@ test('a run is kept with its regular functions, and with the stages that reached
       ],
     },
   ])
+})
+
+test('a run is kept with the functions that only a start runs, apart from the initializers of Go', () => {
+  const coverage = coverageOf({ ...times, init: NEVER_RAN, 'db.init.0': 0, 'db.open': 0, compact: 0 })
+  const [run] = withRun([], runWith({ coverage }), undefined)
+  expect(run?.starting).toEqual([{ name: 'db.open', during: ['start'] }])
 })
 
 test('code that an earlier run has reached makes no stage worth keeping, and no run', () => {

@@ -15,8 +15,13 @@ const MAX_CORPUS_RUNS = 12
 /** A list keeps at most this many functions, which is ample because a search tries only a few hundred in an hour. */
 const MAX_FUNCTIONS_OF_LIST = 2_048
 
+/** Go runs the initializers of its packages before the client has opened a file or begun a thread of its own. */
+const GO_INITIALIZER = /\.init(\.|$)/
+
+export type PhasedFunction = Pick<FunctionCoverage, 'name' | 'during'>
+
 /** A function that ran only under faults. `afterMs` counts from the first fault of its stage. */
-export interface StageFunction extends Pick<FunctionCoverage, 'name' | 'during'> {
+export interface StageFunction extends PhasedFunction {
   readonly afterMs: number
 }
 
@@ -35,6 +40,11 @@ export interface CorpusRun {
   readonly newLines: number
   /** The nodes of this testnet call these functions every few blocks. */
   readonly regular: readonly string[]
+  /**
+   * The nodes call these functions only while they start or catch up, as when they open their database. No stage has
+   * them, because they have already run in the start of the testnet.
+   */
+  readonly starting: readonly PhasedFunction[]
   readonly stages: readonly CorpusStage[]
   /** This many runs were drawn from this one. */
   uses: number
@@ -93,11 +103,18 @@ export function withRun(corpus: readonly CorpusRun[], run: CoveredRun, earlier: 
     values,
     newLines,
     regular: [...new Set(regular)].slice(0, MAX_FUNCTIONS_OF_LIST),
+    starting: functions
+      .filter(isOfEveryStart)
+      .map(({ name, during }) => ({ name, during }))
+      .slice(0, MAX_FUNCTIONS_OF_LIST),
     stages,
     uses: 0,
   }
   return mostPromisingFirst([...corpus, added]).slice(0, MAX_CORPUS_RUNS)
 }
+
+const isOfEveryStart = ({ name, ranAfterMs, during }: FunctionCoverage): boolean =>
+  ranAfterMs === 0 && during.length > 0 && !during.includes('run') && !GO_INITIALIZER.test(name)
 
 /**
  * Rates how promising a run is. The first run reaches thousands of new lines whatever it does, so only their order of
@@ -109,5 +126,5 @@ export const mostPromisingFirst = (corpus: readonly CorpusRun[]): CorpusRun[] =>
   corpus.toSorted((a, b) => potentialOf(b) - potentialOf(a))
 
 /** Returns whether a failpoint could wait at any function of the run. */
-export const hasFunctions = ({ regular, stages }: CorpusRun): boolean =>
-  regular.length > 0 || stages.some(({ functions }) => functions.length > 0)
+export const hasFunctions = ({ regular, starting, stages }: CorpusRun): boolean =>
+  regular.length > 0 || starting.length > 0 || stages.some(({ functions }) => functions.length > 0)

@@ -1,5 +1,6 @@
 // The runs in which a search holds and crashes nodes at the functions that it has seen run. Each takes the testnet of a
-// run of the corpus, and repeats those of its stages that reached the most new code (ADR 32).
+// run of the corpus, and repeats those of its stages that reached the most new code (ADR 32). Further stages hit the
+// functions of a running node, and those of its start.
 //
 // The *corpus* keeps the earlier runs that reached new code. A *failpoint* holds a thread when it enters a function. A
 // *regular* function is one that nodes call every few blocks.
@@ -12,10 +13,10 @@ import { type FaultChoices, tenthsText } from '../../faults/choices.ts'
 import { writtenTraits } from '../../faults/table.ts'
 import { endsProcess } from '../../model/traits.ts'
 import type { WrittenFault } from '../candidate.ts'
-import { awaitedMs, BRIEFLY_DOWN, FAILPOINT_LEAD_MS } from '../crash-points.ts'
+import { awaitedMs, BEHIND_BLOCKS, BRIEFLY_DOWN, FAILPOINT_LEAD_MS } from '../crash-points.ts'
 import type { StageDraw } from '../draw.ts'
 import { STRONG_ATTEMPTS, type Theme } from '../themes.ts'
-import type { CorpusRun, CorpusStage, StageFunction } from './corpus.ts'
+import type { CorpusRun, PhasedFunction, StageFunction } from './corpus.ts'
 
 export const HOLD: SearchKind = 'hold'
 
@@ -40,12 +41,12 @@ export const strikesAmong = (kinds: readonly SearchKind[]): SearchKind[] =>
   Object.keys(strikes).filter(kind => kinds.includes(kind))
 
 /**
- * A run has this many stages with regular functions, and as many from the corpus. Together they fit into one
- * experiment.
+ * A run has this many stages of each sort: with regular functions, from the corpus, and with the functions of a start.
+ * That fills one experiment, and gives most of its failpoints to code that only a recovery, a sync or a reorg runs.
  */
-const STAGES_OF_EACH = 5
-const REGULAR_IN_STAGE = 7
-const ADDED_TO_STAGE = 3
+const STAGES_OF_EACH = 4
+const REGULAR_IN_STAGE = 6
+const ADDED_TO_STAGE = 4
 /** A stage may take this many times as long to reach a function as it did before. */
 const LATER_FACTOR = 1.5
 
@@ -110,7 +111,7 @@ const afterLead = (faults: readonly WrittenFault[]): WrittenFault[] =>
  * after the stage's first fault, which may have to stand alone. A stage that allows no failpoint is repeated as it was.
  */
 const repeatedStage =
-  ({ faults }: CorpusStage, functions: readonly StageFunction[], kinds: readonly SearchKind[]): StageDraw =>
+  (faults: readonly WrittenFault[], functions: readonly StageFunction[], kinds: readonly SearchKind[]): StageDraw =>
   (choose, attempt) => {
     if (attempt >= 2 * STRONG_ATTEMPTS) return attempt === 2 * STRONG_ATTEMPTS ? [...faults] : []
     const { chance, space } = choose
@@ -134,12 +135,24 @@ const repeatedStage =
     return [...afterLead(faults), ...added]
   }
 
+/** Returns a stage in which a validator is down until it has to catch up, and then meets these functions. */
+const startStage =
+  (functions: readonly PhasedFunction[], kinds: readonly SearchKind[]): StageDraw =>
+  (choose, attempt) => {
+    const downMs = choose.blocks(BEHIND_BLOCKS)
+    const down = { name: 'kill-1', duration: tenthsText(downMs), select: { names: [choose.validator()] }, kill: {} }
+    const awaited = functions.map(each => ({ ...each, afterMs: downMs }))
+    // Without its failpoints this stage would try nothing new.
+    return attempt < 2 * STRONG_ATTEMPTS ? repeatedStage([down], awaited, kinds)(choose, attempt) : []
+  }
+
 /** Returns a run on the testnet of this run of the corpus. It prefers the functions that were drawn least often. */
 export function functionsTheme(source: CorpusRun, { kinds, drawn, chance }: FunctionTerms): Theme {
   const possible = strikesAmong(kinds)
   const leastDrawn = <T>(items: readonly T[], nameOf: (item: T) => string): T[] =>
     items.toSorted((a, b) => (drawn[nameOf(a)] ?? 0) - (drawn[nameOf(b)] ?? 0))
   const regular = leastDrawn(shuffled(source.regular, chance.rng), name => name)
+  const starting = kinds.includes('kill') ? leastDrawn(shuffled(source.starting, chance.rng), ({ name }) => name) : []
   // A stage that has reached much code has a greater chance.
   const chosen = source.stages
     .map(stage => ({ stage, rank: Math.log1p(stage.newLines) * chance.rng() }))
@@ -152,12 +165,21 @@ export function functionsTheme(source: CorpusRun, { kinds, drawn, chance }: Func
       const isOfRun = ({ during }: StageFunction): number => Number(during.includes('run'))
       // Among functions that were drawn equally often, prefer those that run only in a start, a catch-up or a stop.
       const ofRecoveryFirst = shuffled(stage.functions, chance.rng).sort((a, b) => isOfRun(a) - isOfRun(b))
-      return repeatedStage(stage, leastDrawn(ofRecoveryFirst, ({ name }) => name).slice(0, ADDED_TO_STAGE), possible)
+      return repeatedStage(
+        stage.faults,
+        leastDrawn(ofRecoveryFirst, ({ name }) => name).slice(0, ADDED_TO_STAGE),
+        possible,
+      )
     })
   const stages = Array.from({ length: STAGES_OF_EACH }, (_, index) => {
     const names = regular.slice(index * REGULAR_IN_STAGE, (index + 1) * REGULAR_IN_STAGE)
     const kind = possible[index % possible.length]
-    return [...(kind && names.length > 0 ? [regularStage(names, kind)] : []), ...repeated.slice(index, index + 1)]
+    const ofStart = starting.slice(index * ADDED_TO_STAGE, (index + 1) * ADDED_TO_STAGE)
+    return [
+      ...(kind && names.length > 0 ? [regularStage(names, kind)] : []),
+      ...repeated.slice(index, index + 1),
+      ...(ofStart.length > 0 ? [startStage(ofStart, possible)] : []),
+    ]
   })
   return { name: 'functions', stages: stages.flat(), closing: [], isStory: true }
 }
