@@ -64,6 +64,16 @@ export type Premise = 'calm' | 'start' | 'disk' | 'chain' | 'threads'
 /** What the end of a process takes for granted, whether an exit or a panic shows it. */
 export const crashPremises: readonly Premise[] = ['start', 'threads']
 
+/** The kernel, a sanitizer or the runtime of Go or Rust reports a mistake of the program with these words. */
+const PROGRAM_ERROR = /\bSIG(SEGV|BUS|FPE)\b|Sanitizer|runtime error: |concurrent map |index out of bounds/
+
+/**
+ * Returns the premises of a crash or a panic with this report. A held thread excuses only what a watchdog may have done,
+ * and not the memory errors and races that a hold is meant to provoke.
+ */
+export const premisesOfCrash = (report: string): readonly Premise[] =>
+  PROGRAM_ERROR.test(report) ? ['start'] : crashPremises
+
 /** Returns all excuses of a run, except those for held threads (`longHolds`). */
 const listExcuses = oncePerHistory((history): Excuse[] => [
   ...recordedExcuses(history),
@@ -293,13 +303,16 @@ function limitedTimes(history: RunHistory, node: string): TimeSpan[] {
 }
 
 /**
- * Returns excuses for the times in which a thread of the node was held for so long that a watchdog may have fired. What
- * happens after a hold is the client's responsibility.
+ * Returns excuses for the times in which a thread of the node was held for so long that a watchdog may have fired. Each
+ * lasts one poll longer than its hold, because the held thread may check its own deadline, and the watchdog of a Go
+ * client may have waited for that thread.
  */
 const longHolds = (history: RunHistory, node: string): Excuse[] =>
   (timelinesOf(history).get(node)?.heldThreads ?? []).flatMap(({ from, noticedFrom, to }): Excuse | [] => {
     const text = `Trellis had held one of its threads for more than ${span(noticedFrom - from)}, at which a watchdog may end a sound client; shorten the hold, or turn the watchdog off`
-    return noticedFrom <= to ? { node, from: noticedFrom, to, harm: 'wait', doubt: 'interrupted', text } : []
+    return noticedFrom <= to
+      ? { node, from: noticedFrom, to: to + POLL_MS, harm: 'wait', doubt: 'interrupted', text }
+      : []
   })
 
 const mayHaveLostData = ({ harm }: Excuse): boolean => harm === 'lost-data' || harm === 'unknown'

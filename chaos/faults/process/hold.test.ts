@@ -13,6 +13,8 @@ import { times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
 import { failpointId } from '../../model/triggers.ts'
 
+type Case = Parameters<typeof testFinding>[1][number]
+
 const where = 'in one thread at Store.Save'
 const AFTER_FAULTS = 44_000
 
@@ -49,7 +51,8 @@ const hangsInShutdown =
     crashes(node, at)(run)
     Object.assign(run.exits!.at(-1)!, { askedBy: 'experiment', sent: ['SIGTERM', 'SIGKILL'], tookMs: 5_000 })
   }
-const alarm = (name: string, at: number) => withEvent('b', { kind: 'alarm', at, name, text: 'stuck', lines: ['stuck'] })
+const alarm = (name: string, at: number, text = 'stuck') =>
+  withEvent('b', { kind: 'alarm', at, name, text, lines: [text] })
 
 testFinding('effect', [
   ['a thread is held', 'passed', 'hold of b for 20.1 s', heldThroughout],
@@ -60,7 +63,14 @@ testFinding('effect', [
 testFinding('crash', [
   ['late in a hold', 'interrupted', 'a watchdog may end a sound client', heldThroughout, crashes('b', 25_000)],
   ['at the start of a hold', 'proof', 'b crashed', heldThroughout, crashes('b', times.inject + 400)],
-  ['right after a hold', 'proof', 'b crashed', heldThroughout, crashes('b', times.lifted + 20)],
+  ['right after a long hold', 'interrupted', 'a watchdog', heldThroughout, crashes('b', times.lifted + 20)],
+  ['a while after a long hold', 'proof', 'b crashed', heldThroughout, crashes('b', times.lifted + 1_500)],
+  ['right after a short hold', 'proof', 'b crashed', held('b', 25_000, 25_600), crashes('b', 25_620)],
+  ...[
+    'fatal error: concurrent map writes',
+    'panic: runtime error: invalid memory address or nil pointer dereference',
+    'SIGSEGV: segmentation violation',
+  ].map((words): Case => [`${words} late in a hold`, 'proof', words, heldThroughout, ends(['b'], 25_000, 2, words)]),
   [
     'with a panic late in a hold',
     'interrupted',
@@ -83,6 +93,7 @@ testFinding('alarms', [
     heldThroughout,
     alarm('panic', 25_000),
   ],
+  ['a memory error late in a hold', 'proof', 'index', heldThroughout, alarm('panic', 25_000, 'runtime error: index')],
   ['a race late in a hold', 'proof', 'stuck', heldThroughout, alarm('race', 25_000)],
 ])
 

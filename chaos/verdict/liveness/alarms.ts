@@ -10,7 +10,7 @@ import { isWithin } from '../../history/spans.ts'
 import { withoutSimilar } from '../../history/wording.ts'
 import type { NodeExit } from '../../journal/record.ts'
 import { type CheckResult, orPasses, proofsOf } from '../answer.ts'
-import { crashPremises } from '../excuses.ts'
+import { premisesOfCrash } from '../excuses.ts'
 import { alarmLines, alarmText, assertionRemarks, transactionPanicRemarks } from './alarm-text.ts'
 
 export function checkAlarms(history: RunHistory): CheckResult {
@@ -39,7 +39,7 @@ export function checkAlarms(history: RunHistory): CheckResult {
     const limit = `if that is by design, set \`client.exec.alarms.${event.name}.except\``
     // A panic has the excuses of a crash. For example, a client's watchdog may panic because Trellis has held a thread.
     // That cannot explain a race or a violated assertion.
-    const ofPanic = event.name === PANIC_ALARM && { premises: crashPremises }
+    const ofPanic = event.name === PANIC_ALARM && { premises: premisesOfCrash(event.text) }
     return { at: event.at, nodes: [node], text, evidence: alarmLines(event), limit, ...ofPanic }
   })
   const allowed = all.flatMap(({ text, why }) => (why ? `${text}; that does not count, because ${why}` : []))

@@ -23,7 +23,7 @@ import {
   proofsOf,
   type Violation,
 } from '../answer.ts'
-import { crashPremises, findExcuse } from '../excuses.ts'
+import { findExcuse, premisesOfCrash } from '../excuses.ts'
 import { alarmLines } from './alarm-text.ts'
 import { hasEndedWith } from './alarms.ts'
 
@@ -34,7 +34,7 @@ export function checkCrash(history: RunHistory): CheckResult {
   // Each node gets one answer for its crashes. Those with an excuse, and those that LeakSanitizer has made unclear, are
   // grouped separately, so that they cannot hide a real one.
   const hasExcuse = (exit: NodeExit): boolean =>
-    crashPremises.some(premise => findExcuse(history, premise, [exit.node], onsetOf(history, exit)))
+    premisesOfCrash(exit.reason).some(premise => findExcuse(history, premise, [exit.node], onsetOf(history, exit)))
   const first = [
     ...groupByKey(crashesIn(history), exit => `${exit.node} ${hasExcuse(exit)} ${isMaskedByLeakCheck(exit)}`).values(),
   ]
@@ -87,19 +87,21 @@ function crashAnswer(history: RunHistory, crashes: FilledGroup<NodeExit>): Answe
   const report = findFatalAlarm(history, exit)
   if (report) evidence.push(...alarmLines(report.event))
   const said = { text: crashText(history, exit), at: exit.at, nodes: [exit.node], evidence }
-  if (!exit.askedBy) return fails('proof', { ...said, arose: onsetOf(history, exit) })
+  const premises = premisesOfCrash(exit.reason)
+  if (!exit.askedBy) return fails('proof', { ...said, premises, arose: onsetOf(history, exit) })
   if (isMaskedByLeakCheck(exit)) {
     const text = `the shutdown of ${exit.node} cannot be judged: LeakSanitizer does not work while Trellis traces a client; set \`ASAN_OPTIONS: detect_leaks=0\` in \`client.env\``
     return doubts('interrupted', { ...said, text })
   }
   const limit = 'if that is by design, set `client.exec.stopSignal` or `client.exec.cleanExitCodes`'
-  if (!wasKilled(exit)) return fails('proof', { ...said, limit })
+  if (!wasKilled(exit)) return fails('proof', { ...said, premises, limit })
   // The shutdown took too long and was killed, so the record does not show how much longer it needed. It is excused if
   // the process lost half of its time to a late machine.
   const { from, to } = shutdownOf(exit)
-  // It may also have waited for a thread that Trellis held.
-  const statement = { ...said, premises: ['threads'] as const, arose: { from, to } }
-  return missedLimit(history, { from, to, node: exit.node, missedMs: (to - from) / 2 }, statement)
+  const missedMs = (to - from) / 2
+  // It may also have waited for a thread that Trellis held until the second half.
+  const statement = { ...said, premises: ['threads'] as const, arose: { from: to - missedMs, to } }
+  return missedLimit(history, { from, to, node: exit.node, missedMs }, statement)
 }
 
 /**
