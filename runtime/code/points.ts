@@ -2,6 +2,7 @@
 // folder: the table of its points, in which the tracer notes what has run, and a legend that maps them to lines and
 // functions. Both survive the node's processes and a wipe.
 
+import { hash } from 'node:crypto'
 import { existsSync, globSync, mkdirSync } from 'node:fs'
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -70,7 +71,9 @@ export function pointTableOf(code: ProgramCode, program: Pick<ProgramCoverage, '
       ]),
     }
   })
-  const legend: PointLegend = { ...program, unit: code.unit, files }
+  // Coverages with one id are merged file by file, and one program has other files where `addr2line` gives no answer.
+  const id = hash('sha256', JSON.stringify([program.id, files.map(({ path }) => path)])).slice(0, 16)
+  const legend: PointLegend = { ...program, id, unit: code.unit, files }
   return { bytes, addresses, legend: files.length > 0 ? JSON.stringify(legend) : undefined }
 }
 

@@ -11,10 +11,14 @@ const MAX_OUTPUT_BYTES = 256 * 1_024 * 1_024
 /** The headers of the system, those of a C++ compiler in any folder, and the library of Rust with its crates. */
 const OF_SYSTEM = /^\/(usr\/(include|lib)|rustc|rust\/deps|cargo\/registry\/[\da-f]{16})\/|\/include\/c\+\+\//
 
+/** Cargo unpacks the crates of a registry, and checks out those of a git repository, in these folders. */
+const OF_CARGO = /\/(registry\/src|git\/checkouts)\//
+
 interface SourcePlace {
   readonly path: string
   readonly line: number
   readonly isOfSystem: boolean
+  readonly isDownloaded: boolean
 }
 
 /** Returns the place of each address in the program's debug information, as far as it is found. Never rejects. */
@@ -44,5 +48,6 @@ function outermostPlace(lines: string): SourcePlace | undefined {
     /^(?!\?\?)(.+):([1-9]\d*)( \(.*\))?$/.exec(
       required(lines.trimEnd().split('\n').at(-1), 'the last line of addr2line'),
     ) ?? []
-  return path === undefined ? undefined : { path, line: Number(line), isOfSystem: OF_SYSTEM.test(path) }
+  if (path === undefined) return undefined
+  return { path, line: Number(line), isOfSystem: OF_SYSTEM.test(path), isDownloaded: OF_CARGO.test(path) }
 }

@@ -2,6 +2,7 @@
 // The *tracer* is the native program that sets breakpoints in the client, and a *point* is the address of one.
 
 import { createHash, hash } from 'node:crypto'
+import { existsSync } from 'node:fs'
 import { type FileHandle, open, readlink } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { type Coverage, MAX_COVERED_PROGRAMS } from '../../api/observing/coverage.ts'
@@ -46,6 +47,9 @@ interface WatchedProgram extends ReadProgram {
 const readPrograms = new RecentMap<string, Promise<ReadProgram>>(4)
 const digests = new RecentMap<string, Promise<string>>(MAX_SEEN_PROGRAMS)
 
+/** Tells whether a program is opaque because it runs another language, as in `node runs JavaScript`. */
+const isOfInterpreter = (reason: string): boolean => / runs /.test(reason)
+
 async function digestOf(file: FileHandle): Promise<string> {
   const digest = createHash('sha256')
   for await (const part of file.createReadStream({ start: 0, autoClose: false, highWaterMark: 2 ** 20 }))
@@ -63,6 +67,8 @@ export class CodeWatch {
    * inside it.
    */
   readonly #seen = new Map<string, number | string>()
+  /** Maps the ids of the client's processes to what `#seen` has about their programs. Some may have ended. */
+  readonly #processes = new Map<string, number | string>()
   /** The names of the functions at which failpoints wait, by their slots in the tracer. */
   readonly #awaited = new Map<number, string>()
   #started: Promise<void> | undefined
@@ -134,13 +140,29 @@ export class CodeWatch {
     const names = programs.flatMap(({ files }) => files.map(file => file.package))
     const absent = this.#options.coverage.packages.filter(wanted => !names.some(name => name.startsWith(wanted)))
     const none = `${required(programs[0], 'the first program').name} has no package ${listed(absent, 3)}; correct \`chaos.coveredPackages\``
-    return { programs, unseen: absent.length > 0 ? [none] : [] }
+    return { programs, unseen: [...this.#whyPartlyHidden(), ...(absent.length > 0 ? [none] : [])] }
+  }
+
+  /**
+   * Returns a sentence if the programs that Trellis has read may only be helpers, because an interpreter is running or
+   * none of those programs is. A shell that waits for a readable client is not worth a sentence.
+   */
+  #whyPartlyHidden(): string[] {
+    this.#forgetEndedProcesses()
+    const running = [...this.#processes.values()]
+    const reasons = running.filter(each => typeof each === 'string')
+    const reason = reasons.find(isOfInterpreter) ?? (reasons.length === running.length ? reasons.at(-1) : undefined)
+    return reason ? [`Trellis cannot see inside a process of the client: ${reason}`] : []
+  }
+
+  #forgetEndedProcesses(): void {
+    for (const pid of this.#processes.keys()) if (!existsSync(`/proc/${pid}`)) this.#processes.delete(pid)
   }
 
   #whyNoProgram(): string {
     const reasons = [...this.#seen.values()].filter(each => typeof each === 'string')
     // A script starts its client last, and an interpreter is the client whenever it starts.
-    const reason = this.#problem ?? reasons.find(each => / runs /.test(each)) ?? reasons.at(-1)
+    const reason = this.#problem ?? reasons.find(isOfInterpreter) ?? reasons.at(-1)
     return `Trellis cannot see inside the client${reason ? `: ${reason}` : ', which has not run'}`
   }
 
@@ -164,6 +186,8 @@ export class CodeWatch {
       if (!this.#seen.has(identity) && this.#seen.size < MAX_SEEN_PROGRAMS)
         this.#seen.set(identity, await this.#addProgram(file, identity))
       const number = this.#seen.get(identity)
+      this.#forgetEndedProcesses()
+      if (number !== undefined) this.#processes.set(pid, number)
       return typeof number === 'number' ? [number, `${ino}`] : []
     } finally {
       await file.close()

@@ -1,8 +1,9 @@
 // Coverage and failpoints in the programs of real compilers, and on a testnet. process/native-breakpoints.test.ts has the mechanism.
 // @module-tag full
 // @module-tag judging
-import { mkdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { once } from 'node:events'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import { $ } from 'zx'
 import { NEVER_RAN, type ProgramCoverage } from '../../api/observing/coverage.ts'
@@ -105,6 +106,76 @@ test.each([
     await expect.poll(() => client.events, { timeout: 30_000 }).toEqual(['held in one thread at Db::commit'])
   },
 )
+
+const functionsIn = ({ files }: ProgramCoverage): string[] =>
+  files.flatMap(({ functions }) => functions.map(({ name }) => name)).sort()
+
+/** Writes these files into a new folder, and returns a shell that runs there. */
+function projectWith(files: Record<string, string>) {
+  const { root, remove } = temporaryRoot()
+  onTestFinished(remove)
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, path)), { recursive: true })
+    writeFileSync(join(root, path), text)
+  }
+  return { root, shell: $({ cwd: root, quiet: true, env: { ...process.env, CARGO_HOME: join(root, 'cargo') } }) }
+}
+
+describe('the code of others does not count', { timeout: 120_000 }, () => {
+  const manifest = (name: string) => `[package]\nname = "${name}"\nversion = "0.1.0"\nedition = "2024"\n`
+
+  test.each([
+    ['whose panics name it', 'false', 'values[index]'],
+    ['that only the debug information names', 'true', '*values.get(index).unwrap_or(&0)'],
+  ])('in a git dependency %s', async (_, debug, body) => {
+    const { root, shell } = projectWith({
+      'machine/Cargo.toml': manifest('machine-core'),
+      'machine/src/lib.rs': `#[inline(never)] pub fn step(values: &[u8], index: usize) -> u8 { ${body} }`,
+      'chain/src/main.rs': 'fn main() { println!("{}", machine_core::step(&[1, 2], std::env::args().count())) }',
+    })
+    const dependency = `[dependencies]\nmachine-core = { git = "file://${root}/machine" }\n`
+    writeFileSync(
+      join(root, 'chain/Cargo.toml'),
+      `${manifest('chain')}${dependency}[profile.release]\ndebug = ${debug}\n`,
+    )
+    await shell`cd machine && git init && git add . && git -c user.name=a -c user.email=a@example.com commit -m a`
+    await shell`cd chain && cargo build --release`
+    const program = join(root, 'chain/target/release/chain')
+    expect(functionsIn(await (await clientWith([])).coverageOf(program))).toEqual(['chain::main'])
+    const named = await (await clientWith(['machine_core'])).coverageOf(program)
+    expect(functionsIn(named)).toEqual(['chain::main', 'machine_core::step'])
+  })
+
+  test('in the Rust library of a C program, whose own functions do', async () => {
+    const { root, shell } = projectWith({
+      'proofs.rs': '#[unsafe(no_mangle)] pub extern "C" fn check_proof() { println!("checked") }',
+      'chain.c': 'void check_proof(void); void connect_block(void) { check_proof(); } int main() { connect_block(); }',
+    })
+    await shell`rustc --edition=2024 -O --crate-type=staticlib proofs.rs && cc -o chain chain.c libproofs.a`
+    const names = functionsIn(await (await clientWith([])).coverageOf(join(root, 'chain')))
+    expect(names).toEqual(expect.arrayContaining(['connect_block', 'main']))
+    expect(names.filter(name => /^<?(std|core|alloc)::/.test(name))).toEqual([])
+  })
+})
+
+test('a readable helper does not hide that Trellis cannot see inside the client that it starts', async () => {
+  const { root, shell } = projectWith({
+    'helper.c': '#include <unistd.h>\nint main(int count, char **words) { execv(words[1], words + 1); }',
+  })
+  await shell`cc -o helper helper.c`
+  const client = await clientWith([])
+  const child = client.start([
+    join(root, 'helper'),
+    process.execPath,
+    '-e',
+    'console.log(); setInterval(() => {}, 1e3)',
+  ])
+  await once(child.stdout, 'data')
+  expect(await client.host.code!.coverage(0)).toMatchObject({
+    programs: [{ name: 'helper' }],
+    unseen: [expect.stringContaining('cannot see inside a process of the client: node runs JavaScript')],
+  })
+})
 
 describe.skipIf(!(await hasClient('cometbft')))('CometBFT', { timeout: 600_000 }, () => {
   const cli = commandLine()
