@@ -23,6 +23,8 @@ export interface GoFunction extends CodeFunction {
  */
 interface LineRange {
   readonly address: number
+  /** The next range begins at this address. */
+  readonly end: number
   readonly file: string
   readonly line: number
 }
@@ -80,9 +82,10 @@ export class GoTable {
     let file = files.next().value
     let line = lines.next().value
     for (let offset = 0; file && line;) {
-      if (file.value >= 0 && line.value > 0)
-        yield { address: start + offset, file: this.#fileOf(unit + file.value), line: line.value }
+      const address = start + offset
       offset = Math.min(file.end, line.end)
+      if (file.value >= 0 && line.value > 0)
+        yield { address, end: start + offset, file: this.#fileOf(unit + file.value), line: line.value }
       if (file.end === offset) file = files.next().value
       if (line.end === offset) line = lines.next().value
     }

@@ -1,6 +1,7 @@
 // Reads the functions of a Go executable for failpoints, and the lines of the client's own packages for coverage.
 import { basename, dirname } from 'node:path/posix'
 import { setImmediate as letOthersRun } from 'node:timers/promises'
+import { required } from '../../foundation/required.ts'
 import type { CodeLine, ProgramCode, SourceFile } from './code.ts'
 import type { ElfFile, ElfSection } from './elf.ts'
 import {
@@ -12,6 +13,7 @@ import {
   packageOf,
   parseGoModules,
 } from './go-modules.ts'
+import { afterReloads } from './go-reloads.ts'
 import { type GoFunction, GoTable } from './go-table.ts'
 
 /**
@@ -41,12 +43,21 @@ export async function readGoCode(
     entry: elf.entry,
     functions: table.functions.filter(({ name }) => !OF_LINKER.test(name)),
     inlined: table.names.filter(name => !compiled.has(name)),
-    lines: packages ? await ownLines(table, modules, packages) : [],
+    lines: packages ? await ownLines(elf, table, modules, packages) : [],
   }
 }
 
 /** Returns the instructions of the client's own packages and of `packages`, each with its file and line. */
-async function ownLines(table: GoTable, modules: GoModules, packages: readonly string[]): Promise<CodeLine[]> {
+async function ownLines(
+  elf: ElfFile,
+  table: GoTable,
+  modules: GoModules,
+  packages: readonly string[],
+): Promise<CodeLine[]> {
+  const text = required(elf.sectionAt(table.functions[0]?.address ?? 0), 'the section of the functions')
+  const code = await elf.bytesOf(text)
+  const pointIn = (from: number, to: number): number =>
+    text.address + afterReloads(code, from - text.address, to - text.address)
   const isOwn = (name: string): boolean => isOwnPackage(modules, name) || packages.some(parent => isBelow(name, parent))
   const own = [...Map.groupBy(table.functions, ({ name }) => packageOf(modules, name))].filter(([name]) => isOwn(name))
   const byFolder = new Map(own.map(([name, functions]) => [folderOf(table, modules, name, functions), name]))
@@ -58,9 +69,10 @@ async function ownLines(table: GoTable, modules: GoModules, packages: readonly s
   const lines: CodeLine[] = []
   for (const [, functions] of own) {
     for (const each of functions)
-      for (const { address, line, file: path } of table.rangesOf(each)) {
+      for (const { address, end, line, file: path } of table.rangesOf(each)) {
         const file = files.getOrInsertComputed(path, ownFile)
-        if (file) lines.push({ address, file, line })
+        // The first line of a function keeps its start, because that point also stands for the function.
+        if (file) lines.push({ address: address === each.address ? address : pointIn(address, end), file, line })
       }
     // The loop yields, because this process also serves the ports of its nodes.
     await letOthersRun()

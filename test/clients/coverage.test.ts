@@ -74,8 +74,8 @@ describe('a Go program', { timeout: 600_000 }, () => {
     const ran = compared.filter(({ hasRun }) => hasRun)
     const wrong = compared.filter(({ hasRun, isSeen }) => hasRun !== isSeen)
     expect(ran.length).toBeGreaterThan(1_000)
-    // The compiler moves and merges instructions, and a `case` that does not match runs its comparison. With Go 1.26 that is 2.6 %.
-    expect(wrong.length / compared.length).toBeLessThan(0.04)
+    // The compiler moves and merges instructions, and a `case` that does not match runs its comparison. With Go 1.27 that is 1.3 %.
+    expect(wrong.length / compared.length).toBeLessThan(0.02)
   })
 })
 
