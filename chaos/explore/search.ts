@@ -24,7 +24,14 @@ import { type Confirmed, countRun, distinctFinds, type SearchState, type Unconfi
 import { errorWords, failsLike, isRelated, isSameSymptom, proofOf } from './symptom.ts'
 import { asRecorded, cluesOf, suspectsOf } from './transactions/as-recorded.ts'
 import { draftsIn, hasLongList } from './transactions/lists.ts'
-import { failuresOf, type RunTerms, type SearchExecutor, type TrialRun, wasDisturbed } from './trial.ts'
+import {
+  failuresOf,
+  lastFaultBefore,
+  type RunTerms,
+  type SearchExecutor,
+  type TrialRun,
+  wasDisturbed,
+} from './trial.ts'
 
 /** A candidate is run at most this often until one of its runs is not disturbed. */
 const MAX_DISTURBED = 3
@@ -311,6 +318,7 @@ function addFind(
     ...(parent ? { parent, name: `${parent}/${name}` } : { name }),
     candidate: run.candidate,
     verdict: run.verdict,
+    lastFault: lastFaultBefore(run, failure.finding),
     clues: cluesOf(run),
     triggers: [kindsOf(checkedOf(executor, run.candidate))],
     refusedSteps: [],

@@ -14,7 +14,7 @@ import { errorWords, failsLike, isDisagreement } from './symptom.ts'
 import { asRecorded, cluesOf } from './transactions/as-recorded.ts'
 import { draftsIn, hasLongList } from './transactions/lists.ts'
 import { commonList, guessedLists, listsWithPauses, shorterLists, withoutLists } from './transactions/shorter.ts'
-import { failuresOf, type RunTerms, type SearchExecutor, type TrialRun } from './trial.ts'
+import { failuresOf, lastFaultBefore, type RunTerms, type SearchExecutor, type TrialRun } from './trial.ts'
 
 export const REPETITIONS = 10
 /** Shrinking ends after this many refused steps, which matters for an experiment with very many faults. */
@@ -120,6 +120,7 @@ export function adoptForm(
   formsOf(find)?.had.push(digestOf(find.candidate))
   if (fails < of) noteFlaky(find)
   Object.assign(find, { candidate: run.candidate, verdict: run.verdict, clues: cluesOf(run), fails, of })
+  find.lastFault = lastFaultBefore(run, find.finding)
   const kinds = kindsOf(checkedOf(executor, run.candidate))
   if (`${find.triggers.at(-1)}` !== `${kinds}`) find.triggers.push(kinds)
   return run
@@ -165,7 +166,7 @@ function* allSteps(executor: SearchExecutor, find: Confirmed): Generator<Simplif
   const suspects = isDisagreement(find) ? (find.clues?.suspects ?? []) : []
   yield* shorterLists(checked, suspects, find.refusedListSteps, new Set(find.clues?.failed))
   yield* withoutLists(checked)
-  yield* simplifications(checked)
+  yield* simplifications(checked, find.lastFault)
   yield* listsWithPauses(checked)
 }
 

@@ -50,7 +50,8 @@ const FEWEST_VALIDATORS = 3
 const MAX_SINGLES = 3
 const ROUND_SECONDS = [1, 2, 3, 5, 8, 10, 15, 20, 30, 45, 60, 90, 120, 180, 300, 600, 1_200, 1_800, 3_600]
 
-export function* simplifications(checked: CheckedCandidate): Generator<Simplification> {
+/** Yields the simpler experiments. `lastFault` names the last fault that began before the failure, if that is known. */
+export function* simplifications(checked: CheckedCandidate, lastFault?: string): Generator<Simplification> {
   const { candidate } = checked
   const { faults } = candidate.experiment.spec
   const compiled = checked.faults.filter(({ fault }) => isFirst(fault))
@@ -77,7 +78,10 @@ export function* simplifications(checked: CheckedCandidate): Generator<Simplific
         kept.toReversed().map(name => required(stages.get(name), 'the stage of fault', name)),
       ),
     }
-  for (const kept of smallerLists(faults.map(({ name }) => name).reverse(), faults.length))
+  // The nearer a fault is before the failure, the more likely it is the cause. Those that began later come last.
+  const latestFirst = faults.map(({ name }) => name).reverse()
+  const later = latestFirst.splice(0, Math.max(0, latestFirst.indexOf(lastFault ?? '')))
+  for (const kept of smallerLists([...latestFirst, ...later], faults.length))
     yield { step: `only ${kept}`, candidate: withOnly(checked, kept) }
   yield* ofEachFault(simplerForms)
   yield* ofEachFault(fewerTargets)

@@ -36,6 +36,8 @@ export interface Confirmed extends UnconfirmedFailure {
    * counts as the same.
    */
   readonly triggers: string[][]
+  /** This fault was the last to begin before the failure. Shrinking tries it alone first. */
+  lastFault?: string | undefined
   /** Present while the candidate has a list of transactions. */
   clues?: DraftClues | undefined
   /** The drafts with these labels were in all the lists that failed in the last step. */

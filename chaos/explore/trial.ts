@@ -8,6 +8,7 @@ import type { LogLine } from '../../api/observing/log-line.ts'
 import type { ThreadDump } from '../../api/observing/thread-dump.ts'
 import type { Verdict } from '../../api/results/verdict.ts'
 import type { RunRecord } from '../journal/record.ts'
+import { writtenName } from '../model/values.ts'
 import { failedFindings } from '../verdict/judge.ts'
 import { wasOverloaded } from '../verdict/overload.ts'
 import type { Candidate, CandidateCheck } from './candidate.ts'
@@ -74,3 +75,17 @@ export function failuresOf(verdict: Verdict): string[] {
 export const wasDisturbed = (verdict: Verdict): boolean =>
   verdict.result === 'inconclusive' &&
   (!verdict.cause || verdict.cause.finding === 'conditions' || wasOverloaded(verdict))
+
+/** Returns the written name of the last fault that began before this finding failed; undefined if that has no time. */
+export function lastFaultBefore({ verdict, record }: TrialRun, finding: string): string | undefined {
+  const at = verdict.findings.find(({ id }) => id === finding)?.at
+  if (at === undefined || !record) return undefined
+  // A failpoint holds its node from its cause on, which may be well before the fault's window.
+  const beginnings = [
+    ...record.windows.map(({ fault, plannedStart }) => ({ fault, from: plannedStart })),
+    ...(record.starts ?? []).flatMap(({ fault, cause }) => (cause?.heldAt ? { fault, from: cause.at } : [])),
+  ]
+  const [last] = beginnings.filter(({ from }) => from <= at).sort((a, b) => b.from - a.from)
+  const fault = record.experiment.faults.find(({ name }) => name === last?.fault)
+  return fault && writtenName(fault)
+}

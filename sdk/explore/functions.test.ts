@@ -110,6 +110,13 @@ test('a smaller form keeps the function of each fault, and their order', () => {
   expect(withoutSecond?.[1]?.when).toEqual({ ...stage[2]?.when, after: stage[0]?.name })
 })
 
+test('the fault at which a node crashed is tried alone first, although others followed it', () => {
+  const stage = stagesIn(first.candidate)[0]!
+  const { check, candidateWith } = searchWithCorpus()
+  const [simplest] = simplifications(check(candidateWith(stage)) as CheckedCandidate, stage[0]!.name)
+  expect(simplest?.candidate.experiment.spec.faults).toEqual([stage[0]])
+})
+
 test.each([
   [miners(4), /./],
   [{ ...spec, chaos: { coverage: false } }, /chaos.coverage/],
