@@ -80,6 +80,11 @@ export function whyNoFunction(code: Pick<ProgramCode, 'unit' | 'functions' | 'in
   const others = near.join(', ')
   if (whole !== undefined)
     return `has \`${name}\` only inlined in its callers; name one of those, or a function such as ${others}`
+  // A method of a Rust trait has the name of the type that implements it, which users easily get wrong.
+  const last = lastPart(plainName(name))
+  const namesakes = [...candidatesFor(code.functions, last).keys()]
+  if (namesakes.length > 0 && namesakes.length <= SUGGESTIONS)
+    return `has no function \`${name}\`, but ${quoted(namesakes)}`
   const mayBeInlined = code.unit === 'function' ? ', which is misspelt or was inlined' : ''
   return `has no function \`${name}\`${mayBeInlined}; the nearest names are ${others}`
 }

@@ -65,7 +65,13 @@ testFinding('crash', [
   ['at the start of a hold', 'proof', 'b crashed', heldThroughout, crashes('b', times.inject + 400)],
   ['right after a long hold', 'interrupted', 'a watchdog', heldThroughout, crashes('b', times.lifted + 20)],
   ['a while after a long hold', 'proof', 'b crashed', heldThroughout, crashes('b', times.lifted + 1_500)],
-  ['right after a short hold', 'proof', 'b crashed', held('b', 25_000, 25_600), crashes('b', 25_620)],
+  [
+    'right after a short hold',
+    'proof',
+    '620 ms before, Trellis had held it in one thread at Store.Save',
+    held('b', 25_000, 25_600),
+    crashes('b', 25_620),
+  ],
   ...[
     'fatal error: concurrent map writes',
     'panic: runtime error: invalid memory address or nil pointer dereference',

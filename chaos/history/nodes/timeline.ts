@@ -59,10 +59,14 @@ export interface NodeTimeline {
   /** When a fault paused it, held one of its threads, or slowed its CPU or its disk. */
   readonly slowed: readonly TimeSpan[]
   /**
-   * When a failpoint held one of its threads, with the id of that failpoint. `noticedFrom` is one poll after the hold
+   * When a failpoint held one of its threads, with the id and the place of that failpoint. `noticedFrom` is one poll after the hold
    * began. A healthy client often pauses for that long, so a hold can explain a failure only from then on.
    */
-  readonly heldThreads: readonly (TimeSpan & { readonly id: string; readonly noticedFrom: number })[]
+  readonly heldThreads: readonly (TimeSpan & {
+    readonly id: string
+    readonly where: string
+    readonly noticedFrom: number
+  })[]
   /**
    * When it may end or give up by itself: while its disk fails, after damage to its files, without a service that it
    * needs, and while it has halted for an upgrade.
@@ -191,11 +195,12 @@ function timeline(history: RunHistory, name: string, answers: NodeAnswer[]): Nod
  * ends, or at its time limit. `ends` are the times at which processes ended.
  */
 function heldThreadsOf({ events }: RunHistory, name: string, ends: readonly number[]): NodeTimeline['heldThreads'] {
-  return events('failpoint').flatMap(({ node, event: { id, at: from, threadUntil } }) => {
+  return events('failpoint').flatMap(({ node, event: { id, where, at: from, threadUntil } }) => {
     if (node !== name || threadUntil === undefined) return []
     const releases = events('released').flatMap(it => (it.node === name && it.event.id === id ? it.event.at : []))
     return {
       id,
+      where,
       from,
       noticedFrom: from + POLL_MS,
       to: Math.min(threadUntil, ...[...releases, ...ends].filter(at => at >= from)),

@@ -169,9 +169,12 @@ async function waitForCause(
     return 'no node has reported a consensus round: wait for `stalled`, or report `consensus` (docs/guides/own-client.md)'
   const noFunction = !signal.aborted && (await whyUnreachable(session, compiled.fault))
   if (noFunction) return noFunction
-  if (event === 'function' && when.name) session.missedFunctions.set(compiled.fault.name, when.name)
   const nobody = watchedText(compiled.fault, testnet.nodes, 'no node', 'none of')
-  return `${nobody}${watched.size === 1 ? ' never' : ''} ${did} within ${span(withinMs)} (\`when.within\`)`
+  const missed = `${nobody}${watched.size === 1 ? ' never' : ''} ${did} within ${span(withinMs)} (\`when.within\`)`
+  if (event !== 'function' || !when.name) return missed
+  session.missedFunctions.set(compiled.fault.name, when.name)
+  if (when.during) return missed
+  return `${missed}; if only a start calls \`${when.name}\`, write \`during: start\` and add a kill`
 }
 
 /**

@@ -3,13 +3,14 @@
 import { can } from '../../../api/abilities.ts'
 import { isCrash, isMaskedByLeakCheck, shutdownOf } from '../../../api/observing/node-exit.ts'
 import { required } from '../../../foundation/required.ts'
+import { span } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
-import { ENDING_MS } from '../../history/constants.ts'
+import { ENDING_MS, POLL_MS } from '../../history/constants.ts'
 import { type FilledGroup, groupByKey } from '../../history/groups.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { withoutAbsent } from '../../history/nodes/newcomers.ts'
 import { crashText } from '../../history/nodes/process-lines.ts'
-import { crashesIn, type NodeTimeline, timelinesOf } from '../../history/nodes/timeline.ts'
+import { crashesIn, type NodeTimeline, timelineOf, timelinesOf } from '../../history/nodes/timeline.ts'
 import { moment } from '../../history/wording.ts'
 import type { NodeExit } from '../../journal/record.ts'
 import type { TimeSpan } from '../../model/network/connectivity.ts'
@@ -75,6 +76,14 @@ function onsetOf(history: RunHistory, exit: NodeExit): TimeSpan {
   return { from: at, to: at }
 }
 
+/** Names the functions at which the node was held when its crash began, or a moment before. */
+function holdLines(history: RunHistory, exit: NodeExit): string[] {
+  const at = onsetOf(history, exit).from
+  return timelineOf(history, exit.node)
+    .heldThreads.filter(({ from, to }) => from <= at && at <= to + POLL_MS)
+    .map(({ where, from }) => `${span(at - from)} before, Trellis had held it ${where}`)
+}
+
 /**
  * Returns the answer on the crashes of one node. It describes the first one, but prefers a real crash to a shutdown
  * that had to be killed, which a late machine can excuse.
@@ -83,7 +92,8 @@ function crashAnswer(history: RunHistory, crashes: FilledGroup<NodeExit>): Answe
   const wasKilled = ({ askedBy, sent }: NodeExit): boolean =>
     askedBy !== undefined && sent?.includes('SIGKILL') === true
   const exit = crashes.find(other => !wasKilled(other)) ?? crashes[0]
-  const evidence = crashes.length > 1 ? [`${exit.node} crashed ${crashes.length} times in all`] : []
+  const evidence = holdLines(history, exit)
+  if (crashes.length > 1) evidence.push(`${exit.node} crashed ${crashes.length} times in all`)
   const report = findFatalAlarm(history, exit)
   if (report) evidence.push(...alarmLines(report.event))
   const said = { text: crashText(history, exit), at: exit.at, nodes: [exit.node], evidence }
