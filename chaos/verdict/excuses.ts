@@ -8,6 +8,7 @@ import { isRateLimit } from '../../api/observing/observation.ts'
 import type { Doubt } from '../../api/results/verdict.ts'
 import { isFinalByVotes } from '../../api/testnet/promises.ts'
 import { required } from '../../foundation/required.ts'
+import { PROGRAM_ERROR } from '../../foundation/text/alarm-patterns.ts'
 import { span } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { traitsOf } from '../faults/table.ts'
@@ -63,9 +64,6 @@ export type Premise = 'calm' | 'start' | 'disk' | 'chain' | 'threads'
 
 /** What the end of a process takes for granted, whether an exit or a panic shows it. */
 export const crashPremises: readonly Premise[] = ['start', 'threads']
-
-/** The kernel, a sanitizer or the runtime of Go or Rust reports a mistake of the program with these words. */
-const PROGRAM_ERROR = /\bSIG(SEGV|BUS|FPE)\b|Sanitizer|runtime error: |concurrent map |index out of bounds/
 
 /**
  * Returns the premises of a crash or a panic with this report. A held thread excuses only what a watchdog may have done,

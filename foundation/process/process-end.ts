@@ -1,6 +1,6 @@
 // Describes in one line how a process ended, with the line of its output that best explains why.
 
-import { alarmPatterns, headlineOf, LOG_ENTRY } from '../text/alarm-patterns.ts'
+import { alarmPatterns, GO_FATAL_ERROR, headlineOf, LOG_ENTRY } from '../text/alarm-patterns.ts'
 import { isErrorLevel, readLogMessage } from '../text/log-message.ts'
 import { abridged } from '../text/truncated.ts'
 
@@ -16,7 +16,7 @@ const COLOUR = /\p{Cc}\[[\d;]*m/gu
  * These reports have their reason in the first line, above the stack. Within a log entry they do not count: that panic
  * was recovered.
  */
-const FATAL_REPORTS = [alarmPatterns.panic, alarmPatterns.sanitizer, /^fatal error: /]
+const FATAL_REPORTS = [alarmPatterns.panic, alarmPatterns.sanitizer, GO_FATAL_ERROR]
 const ERROR = /^(?:\w*error|fatal)(?: \[\w+\])?:|^(?:Exception in thread|Caused by:) /i
 /** Lines of a stack trace, and what Node.js writes below one. */
 const TRACE = /^(?:\s+at |\s+\.\.\. \d+ more$|\s*[}\]]?\s*$|Node\.js v\d)/

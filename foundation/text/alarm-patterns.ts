@@ -35,6 +35,19 @@ export const alarmPatterns = {
  */
 export const PANIC_FRAME = /(?:^|\\n)(?:panic\(\{?0x|runtime\.gopanic\b)/
 
+/** Go ends a process with this line, and then prints the stacks of all goroutines, which can fill megabytes. */
+export const GO_FATAL_ERROR = /^(?:fatal error|SIG(?:SEGV|BUS|FPE|ILL|ABRT)): /
+
+/** The kernel, a sanitizer, glibc, Go or Rust reports a memory error or a race with these words. */
+export const PROGRAM_ERROR = anyOf(
+  /\bSIG(?:SEGV|BUS|FPE)\b/,
+  alarmPatterns.race,
+  alarmPatterns.sanitizer,
+  /\bdouble free\b|\b(?:free|malloc)\(\): /,
+  /\bruntime error: |\bfatal error: (?:concurrent map|fault|sync: )|\bclosed channel\b|\bsync: .*WaitGroup/,
+  /\bindex out of bounds: |\bout of range for slice\b|\battempt to \w+ with overflow\b/,
+)
+
 /** A line with a time or in JSON is an entry of a log. Runtimes write their reports without either. */
 export const LOG_ENTRY = /^\{|^(?!panic: ).{0,40}?\d:\d\d(?::\d\d|[AP]M)/
 

@@ -7,6 +7,7 @@ import { freeze, thaw } from '../../foundation/process/freeze.ts'
 import { isProcessRunning, processTree } from '../../foundation/process/process-usage.ts'
 import { sendSignal } from '../../foundation/process/signals.ts'
 import { required } from '../../foundation/required.ts'
+import { GO_FATAL_ERROR } from '../../foundation/text/alarm-patterns.ts'
 import type { NodeChild } from '../node-child.ts'
 import { endOfChild, type LifeEnd, type NodeLife } from './node-life.ts'
 import { OutputLines, type OutputParts } from './output-lines.ts'
@@ -36,13 +37,20 @@ export class ProgramLife implements NodeLife {
   readonly #asked = Promise.withResolvers<void>()
   #request: 'shutdown' | 'kill' | undefined
   #descendants: number[] = []
+  /** Go's reason for ending the process is kept by itself, because the stacks after it may fill all of `output`. */
+  #fatalLine = ''
 
   constructor(child: NodeChild, parts: ProgramLifeParts) {
     this.#child = child
     this.#parts = parts
     this.stopSignal = parts.stopSignal ?? 'SIGTERM'
     for (const stream of [child.stdout, child.stderr]) {
-      const lines = new OutputLines({ ...parts, onLine: parts.stream?.() ?? (() => {}) })
+      const read = parts.stream?.()
+      const onLine = (line: string): void => {
+        if (!this.#fatalLine && GO_FATAL_ERROR.test(line)) this.#fatalLine = `${line}\n`
+        read?.(line)
+      }
+      const lines = new OutputLines({ ...parts, onLine })
       stream.setEncoding('utf8').on('data', (text: string) => {
         this.output = (this.output + text).slice(-MAX_TAIL_CHARS)
         lines.take(text)
@@ -100,7 +108,14 @@ export class ProgramLife implements NodeLife {
       ...signalsOf(request, at),
       ...(hasCleanCode && { hasCleanCode }),
     }
-    return describeExit({ ...facts, process: name, output: this.output, limit: 'client.exec.stopTimeout' })
+    const { output } = this
+    return describeExit({
+      ...facts,
+      process: name,
+      output,
+      words: this.#fatalLine + output,
+      limit: 'client.exec.stopTimeout',
+    })
   }
 
   /**

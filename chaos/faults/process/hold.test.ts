@@ -76,7 +76,16 @@ testFinding('crash', [
     'fatal error: concurrent map writes',
     'panic: runtime error: invalid memory address or nil pointer dereference',
     'SIGSEGV: segmentation violation',
+    'panic: send on closed channel',
+    'range end index 9 out of range for slice of length 8',
   ].map((words): Case => [`${words} late in a hold`, 'proof', words, heldThroughout, ends(['b'], 25_000, 2, words)]),
+  [
+    'with the hint that LeakSanitizer gives at every traced exit',
+    'interrupted',
+    'a watchdog',
+    heldThroughout,
+    ends(['b'], 25_000, 1, '==9==HINT: LeakSanitizer does not work under ptrace (strace, gdb, etc)'),
+  ],
   [
     'with a panic late in a hold',
     'interrupted',

@@ -59,8 +59,8 @@ export interface NodeTimeline {
   /** When a fault paused it, held one of its threads, or slowed its CPU or its disk. */
   readonly slowed: readonly TimeSpan[]
   /**
-   * When a failpoint held one of its threads, with the id and the place of that failpoint. `noticedFrom` is one poll after the hold
-   * began. A healthy client often pauses for that long, so a hold can explain a failure only from then on.
+   * When a failpoint held one of its threads, with the id and the place of that failpoint. `noticedFrom` is one poll
+   * after the hold began. A healthy client often pauses for that long, so a hold can explain a failure only from then on.
    */
   readonly heldThreads: readonly (TimeSpan & {
     readonly id: string
