@@ -37,6 +37,6 @@ test.each([
 test.each([
   ['Commit', 'has several functions `Commit`; write more of the name: `a/store.DB.Commit`'],
   ['DB.Comit', 'has no function `DB.Comit`; the nearest names are `a/store.DB.Commit`, '],
-  ['Storage.Open', 'has no function `Storage.Open`, but `a/store.Open`, `b/a/store.Open`'],
+  ['Pool.Open', 'has no function `Pool.Open`; the nearest names are `a/store.Open`, `b/a/store.Open`, '],
   ['DB.Close', 'has `DB.Close` only inlined in its callers; name one of those, or a function such as `a/store.'],
 ])('the error for `%s` suggests other names', (name, text) => expect(whyNoFunction(code, name)).toContain(text))

@@ -80,23 +80,24 @@ export function whyNoFunction(code: Pick<ProgramCode, 'unit' | 'functions' | 'in
   const others = near.join(', ')
   if (whole !== undefined)
     return `has \`${name}\` only inlined in its callers; name one of those, or a function such as ${others}`
-  // A method of a Rust trait has the name of the type that implements it, which users easily get wrong.
-  const last = lastPart(plainName(name))
-  const namesakes = [...candidatesFor(code.functions, last).keys()]
-  if (namesakes.length > 0 && namesakes.length <= SUGGESTIONS)
-    return `has no function \`${name}\`, but ${quoted(namesakes)}`
   const mayBeInlined = code.unit === 'function' ? ', which is misspelt or was inlined' : ''
   return `has no function \`${name}\`${mayBeInlined}; the nearest names are ${others}`
 }
 
-/** Returns the most similar names. Of each name, it compares only as many last parts as the given name has. */
+/**
+ * Returns the most similar names. Of each name, it compares only as many last parts as the given name has. The last
+ * part counts most, because users often get the type wrong, as for the method of a trait in Rust.
+ */
 function nearestFunctions(functions: readonly CodeFunction[], given: string): string[] {
   const partsOf = (plain: string): string[] => plain.toLowerCase().split(/[/.:]+/)
   const wanted = partsOf(given)
   const text = wanted.join('.')
   return [...new Set(functions.map(({ name }) => plainName(name)))]
-    .map(name => ({ name, apart: distance(text, partsOf(name).slice(-wanted.length).join('.')) }))
-    .sort((a, b) => a.apart - b.apart)
+    .map(name => {
+      const parts = partsOf(name).slice(-wanted.length)
+      return { name, differsInLast: parts.at(-1) !== wanted.at(-1), apart: distance(text, parts.join('.')) }
+    })
+    .sort((a, b) => Number(a.differsInLast) - Number(b.differsInLast) || a.apart - b.apart)
     .slice(0, SUGGESTIONS)
     .map(({ name }) => name)
 }

@@ -11,14 +11,15 @@ const MAX_OUTPUT_BYTES = 256 * 1_024 * 1_024
 /** The headers of the system, those of a C++ compiler in any folder, and the library of Rust with its crates. */
 const OF_SYSTEM = /^\/(usr\/(include|lib)|rustc|rust\/deps|cargo\/registry\/[\da-f]{16})\/|\/include\/c\+\+\//
 
-/** Cargo unpacks the crates of a registry, and checks out those of a git repository, in these folders. */
-const OF_CARGO = /\/(registry\/src|git\/checkouts)\//
+/** Matches the folder into which Cargo has unpacked a crate of a registry, or checked out a git repository. */
+const CARGO_DOWNLOAD = /\/(?:registry\/src|git\/checkouts)\/[^/]+\/[^/]+/
 
-interface SourcePlace {
+export interface SourcePlace {
   readonly path: string
   readonly line: number
   readonly isOfSystem: boolean
-  readonly isDownloaded: boolean
+  /** The folder of Cargo's download that has the file, if any. */
+  readonly download: string | undefined
 }
 
 /** Returns the place of each address in the program's debug information, as far as it is found. Never rejects. */
@@ -49,5 +50,5 @@ function outermostPlace(lines: string): SourcePlace | undefined {
       required(lines.trimEnd().split('\n').at(-1), 'the last line of addr2line'),
     ) ?? []
   if (path === undefined) return undefined
-  return { path, line: Number(line), isOfSystem: OF_SYSTEM.test(path), isDownloaded: OF_CARGO.test(path) }
+  return { path, line: Number(line), isOfSystem: OF_SYSTEM.test(path), download: CARGO_DOWNLOAD.exec(path)?.[0] }
 }

@@ -146,6 +146,19 @@ describe('the code of others does not count', { timeout: 120_000 }, () => {
     expect(functionsIn(named)).toEqual(['chain::main', 'machine_core::step'])
   })
 
+  test.each(['false', 'true'])('but a client that Cargo has checked out does, with debug = %s', async debug => {
+    const { root, shell } = projectWith({
+      'ledger/Cargo.toml': `${manifest('ledgerd')}[dependencies]\nledger-state = { path = "state" }\n[profile.release]\ndebug = ${debug}\n`,
+      'ledger/src/main.rs': 'fn main() { println!("{}", ledger_state::step(&[1, 2], std::env::args().count())) }',
+      'ledger/state/Cargo.toml': manifest('ledger-state'),
+      'ledger/state/src/lib.rs': '#[inline(never)] pub fn step(values: &[u8], index: usize) -> u8 { values[index] }',
+    })
+    await shell`cd ledger && git init && git add . && git -c user.name=a -c user.email=a@example.com commit -m a`
+    await shell`cargo install --git file://${root}/ledger ledgerd`
+    const coverage = await (await clientWith([])).coverageOf(join(root, 'cargo/bin/ledgerd'))
+    expect(functionsIn(coverage)).toEqual(['ledger_state::step', 'ledgerd::main'])
+  })
+
   test('in the Rust library of a C program, whose own functions do', async () => {
     const { root, shell } = projectWith({
       'proofs.rs': '#[unsafe(no_mangle)] pub extern "C" fn check_proof() { println!("checked") }',
