@@ -162,8 +162,8 @@ interface RunTerms {
 }
 
 /**
- * Returns the stages of a run, which has as many of them as its time allows. They prefer the points that are still undecided, and the first occurrence of a call to a
- * later one.
+ * Returns the stages of a run, which has as many of them as its time allows. They prefer the points that are still
+ * undecided, and the first occurrence of a call to a later one.
  */
 export function crashRun(all: readonly CrashPoint[], { run, turn, unfinished, kinds, chance }: RunTerms) {
   const waiting = shuffled(waitingPoints(all, unfinished, run), chance.rng).sort((a, b) => a.occurrence - b.occurrence)

@@ -36,7 +36,7 @@ export interface Confirmed extends UnconfirmedFailure {
    * counts as the same.
    */
   readonly triggers: string[][]
-  /** This fault was the last to begin before the failure. Shrinking tries it alone first. */
+  /** This fault was the last to begin before the failure. Within a stage, shrinking tries it alone first. */
   lastFault?: string | undefined
   /** Present while the candidate has a list of transactions. */
   clues?: DraftClues | undefined

@@ -123,10 +123,10 @@ test('the files name each experiment that did not fit, and JUnit counts it as sk
 })
 
 test('JUnit counts the runs that passed before --rerun as skipped', () => {
-  const suite = compare({ ...about, combinations: 0, passedBefore: [{ experiment: 'halves', percent: '34%' }] }, [])
+  const suite = compare({ ...about, combinations: 0, passedBefore: [{ experiment: 'halves', seed: 3 }] }, [])
   expect(comparisonJunit(suite)).toContain('<testsuites tests="1" failures="0" errors="0" skipped="1" ')
   expect(comparisonJunit(suite)).toContain(
-    '<testcase classname="quick/halves, percent 34%" name="verdict" time="0"><skipped message="it passed before"/>',
+    '<testcase classname="quick/halves/3" name="verdict" time="0"><skipped message="it passed before"/>',
   )
 })
 

@@ -201,6 +201,16 @@ describe('once a run has shown crash points', () => {
     for (const [, opening, hit] of strained) expect(hit?.when).toMatchObject({ event: 'disk', after: opening?.name })
   })
 
+  test('in two runs, each situation meets crashes, cuts and pauses at points', () => {
+    const { plan } = searchWithPoints(3_600_000)
+    const runs = Array.from({ length: 12 }, (_, run) => plan.draw(3 + run)!).filter(run => run.theme === 'crash points')
+    const strained = runs.flatMap(({ candidate }) => stagesIn(candidate).slice(0, -1)).filter(stage => stage.length > 2)
+    const pairs = strained.map(stage => stage.slice(0, 2).map(fault => typesIn(fault)[0]!.kind))
+    expect(pairs.map(String).sort()).toEqual(
+      ['latency', 'pause'].flatMap(long => ['partition', 'pause', 'powerLoss'].map(short => `${long},${short}`)),
+    )
+  })
+
   test('a run reserves only the points for which it has time', () => {
     const { plan, points } = searchWithPoints(0)
     plan.draw(3)

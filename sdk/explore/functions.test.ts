@@ -69,7 +69,7 @@ test('a stage comes again with failpoints at the functions of its recovery', () 
   expect(phases).toEqual({ replay: 'start', repair: 'start', fetch: 'catch-up', redial: undefined })
 })
 
-test('a validator is killed, and meets the functions that every start runs', () => {
+test('a validator is killed, and meets the functions of a start', () => {
   const stages = stagesIn(first.candidate).filter(stage => namesIn(stage).some(name => name.startsWith('open')))
   expect(stages).toHaveLength(4)
   const awaiting = { when: { event: 'function', during: 'start' }, select: { pick: 'event-node' } }

@@ -42,7 +42,8 @@ export interface CorpusRun {
   readonly regular: readonly string[]
   /**
    * The nodes call these functions only while they start or catch up, as when they open their database. No stage has
-   * them, because they have already run in the start of the testnet.
+   * them, because they have already run in the start of the testnet. A few, such as those that read the genesis, run in
+   * no later start, which the coverage does not show.
    */
   readonly starting: readonly PhasedFunction[]
   readonly stages: readonly CorpusStage[]
@@ -98,22 +99,20 @@ export function withRun(corpus: readonly CorpusRun[], run: CoveredRun, earlier: 
   const newLines = stages.reduce((sum, stage) => sum + stage.newLines, newTimes.filter(ms => ms === 0).length)
   if (newLines === 0) return [...corpus]
   const regular = functions.flatMap(({ name, isRegular, ranAfterMs }) => (isRegular && ranAfterMs === 0 ? name : []))
+  const starting = new Map(functions.filter(isOfStart).map(({ name, during }) => [name, { name, during }]))
   const added = {
     testnet: candidate.testnet,
     values,
     newLines,
     regular: [...new Set(regular)].slice(0, MAX_FUNCTIONS_OF_LIST),
-    starting: functions
-      .filter(isOfEveryStart)
-      .map(({ name, during }) => ({ name, during }))
-      .slice(0, MAX_FUNCTIONS_OF_LIST),
+    starting: [...starting.values()].slice(0, MAX_FUNCTIONS_OF_LIST),
     stages,
     uses: 0,
   }
   return mostPromisingFirst([...corpus, added]).slice(0, MAX_CORPUS_RUNS)
 }
 
-const isOfEveryStart = ({ name, ranAfterMs, during }: FunctionCoverage): boolean =>
+const isOfStart = ({ name, ranAfterMs, during }: FunctionCoverage): boolean =>
   ranAfterMs === 0 && during.length > 0 && !during.includes('run') && !GO_INITIALIZER.test(name)
 
 /**

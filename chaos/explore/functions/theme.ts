@@ -142,8 +142,8 @@ const startStage =
     const downMs = choose.blocks(BEHIND_BLOCKS)
     const down = { name: 'kill-1', duration: tenthsText(downMs), select: { names: [choose.validator()] }, kill: {} }
     const awaited = functions.map(each => ({ ...each, afterMs: downMs }))
-    // Without its failpoints this stage would try nothing new.
-    return attempt < 2 * STRONG_ATTEMPTS ? repeatedStage([down], awaited, kinds)(choose, attempt) : []
+    // Only the even attempts arm the failpoints before the kill, and without them this stage would try nothing new.
+    return attempt < STRONG_ATTEMPTS ? repeatedStage([down], awaited, kinds)(choose, 2 * attempt) : []
   }
 
 /** Returns a run on the testnet of this run of the corpus. It prefers the functions that were drawn least often. */

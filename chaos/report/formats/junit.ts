@@ -2,12 +2,12 @@
 // and errors from it, and follow a case over time by its name. docs/guides/reports.md lists the names.
 
 import type { SearchReport } from '../../../api/results/search.ts'
-import type { ComparedRun, Comparison, Finding, UnfitExperiment, Verdict } from '../../../api/results/verdict.ts'
+import type { ComparedRun, Comparison, Finding, Verdict } from '../../../api/results/verdict.ts'
 import { required } from '../../../foundation/required.ts'
 import { clockText, sentenceOf } from '../../history/wording.ts'
 import { failedFindings } from '../../verdict/judge.ts'
 import { knownSentence } from '../../verdict/known-bugs.ts'
-import { repetitionNote, runLabel, tallyText } from '../comparison.ts'
+import { repetitionNote, tallyText } from '../comparison.ts'
 import { imageLines } from '../image-lines.ts'
 import { causeSuffix, remarkTexts } from '../outcome.ts'
 
@@ -46,11 +46,13 @@ export function comparisonJunit(comparison: Comparison): string {
   const about = { experiment: 'not-run', testnet, reason: tallyText(comparison), result: 'inconclusive' } as const
   const rest = { verdict: { ...about, ...WITHOUT_DETAILS }, seconds: 0 }
   const judged = runs.length < combinations ? [...runs, rest] : runs
-  const earlier = passedBefore.map(values => ({
-    experiment: runLabel({ experiment, ...values }),
-    reason: 'it passed before',
-  }))
-  return junitDocument([...judged.map(testSuite), ...[...earlier, ...unfit].map(each => skippedSuite(testnet, each))])
+  const skipped = [
+    ...passedBefore.map(values =>
+      skippedSuite(suiteName(testnet, String(values.experiment ?? experiment), values), 'it passed before'),
+    ),
+    ...unfit.map(({ experiment, reason }) => skippedSuite(suiteName(testnet, experiment), reason)),
+  ]
+  return junitDocument([...judged.map(testSuite), ...skipped])
 }
 
 /** Returns a test suite for each run. The values that a suite has varied become its properties. */
@@ -113,8 +115,11 @@ function outcomeOfVerdict(verdict: ReportedVerdict): string {
   return isUnexplained(verdict) ? `<failure type="verdict" message=${quoted(verdict.reason)}/>` : ''
 }
 
+const suiteName = (testnet: string, experiment: string, values?: JudgedRun['values']): string =>
+  [testnet, experiment, ...(values?.seed === undefined ? [] : [values.seed])].join('/')
+
 function testSuite({ verdict, seconds, values, repeatedAfter }: JudgedRun): TestSuite {
-  const suite = [verdict.testnet, verdict.experiment, ...(values?.seed === undefined ? [] : [values.seed])].join('/')
+  const suite = suiteName(verdict.testnet, verdict.experiment, values)
   const outcome = outcomeOfVerdict(verdict)
   const { fidelity, result, cause, simulation } = verdict
   const properties = Object.entries({
@@ -134,8 +139,7 @@ function testSuite({ verdict, seconds, values, repeatedAfter }: JudgedRun): Test
   return { name: suite, counts: countsOf(verdict), seconds, lines }
 }
 
-function skippedSuite(testnet: string, { experiment, reason }: UnfitExperiment): TestSuite {
-  const name = `${testnet}/${experiment}`
+function skippedSuite(name: string, reason: string): TestSuite {
   return {
     name,
     counts: { tests: 1, failures: 0, errors: 0, skipped: 1 },
