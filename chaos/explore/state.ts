@@ -122,7 +122,7 @@ export interface SearchState {
   firstCrashRun?: number
   /** This is the part of the clients' code that the drawn runs have reached. */
   coverage?: Coverage | undefined
-  /** These runs have reached new code. */
+  /** These runs have shown functions of the client, at which later runs can hold it. */
   corpus?: CorpusRun[]
   /** This is the number of the first run that was drawn from the corpus. */
   firstFunctionRun?: number

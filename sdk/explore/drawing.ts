@@ -20,7 +20,7 @@ import {
 import { notePairs, withMostNewPairs } from '../../chaos/explore/combinations.ts'
 import { reservePoints } from '../../chaos/explore/crash-points.ts'
 import { drawOne } from '../../chaos/explore/draw.ts'
-import { type CorpusRun, hasFunctions, mostPromisingFirst } from '../../chaos/explore/functions/corpus.ts'
+import { type CorpusRun, nextSource } from '../../chaos/explore/functions/corpus.ts'
 import { functionsTheme, HOLD, strikesAmong } from '../../chaos/explore/functions/theme.ts'
 import { lifeTheme, lifeThemesOf } from '../../chaos/explore/life/stories.ts'
 import { interleaved, type PlaceInSearch, placeAmongTransactions, placeOfRun } from '../../chaos/explore/order.ts'
@@ -215,7 +215,7 @@ export function drawingFor(searched: SearchedTestnet, settings: ExploreSettings,
       interleaved('functions', state.firstFunctionRun ?? Number.POSITIVE_INFINITY, usualPlaceOf)(run)
     // Returns the theme of the run with this number.
     const themeAt = (run: number): DueTheme => {
-      const [source] = mostPromisingFirst(state.corpus?.filter(hasFunctions) ?? [])
+      const source = nextSource(state.corpus)
       // Runs that have begun keep their places, even if they begin again. So only the newest run may become the first
       // one about functions.
       const isNewest = run >= state.next - 1

@@ -10,7 +10,6 @@ import { cometbft, miners, searchOf } from '../../test/fixtures/search.ts'
 const spec = { ...cometbft(4), groups: [...cometbft(4).groups, { name: 'full', role: 'full' }] }
 const stageOf = (fault: WrittenFault, functions: Record<string, LifePhase[]>): CorpusStage => ({
   faults: [fault],
-  newLines: 100,
   functions: Object.entries(functions).map(([name, during]) => ({ name, during, afterMs: 2_000 })),
 })
 const stages = [
@@ -32,9 +31,7 @@ function searchWithCorpus(options: Parameters<typeof searchOf>[1] = {}, own: obj
   const regular = Array.from({ length: 100 }, (_, number) => `step${number}`)
   const starting = Array.from({ length: 100 }, (_, number) => ({ name: `open${number}`, during: ['start' as const] }))
   const withLoad = { ...testnet, spec: { ...testnet.spec, load: { rate: 7 } } }
-  search.state.corpus = [
-    { testnet: withLoad, values: { load: '7/s' }, newLines: 300, regular, starting, stages, uses: 0 },
-  ]
+  search.state.corpus = [{ testnet: withLoad, values: { load: '7/s' }, regular, starting, stages, uses: 0 }]
   return search
 }
 const written = (run?: CheckedCandidate): WrittenFault[] => run?.candidate.experiment.spec.faults ?? []
@@ -48,7 +45,7 @@ test('once there is a corpus, every third run is about functions, and the others
   expect(themesOf(searchWithCorpus(), 4, 5, 6, 7, 8)).toEqual(['functions', a, b, 'functions', c])
 })
 
-test('such a run has the settings that reached new code', () => {
+test('such a run has the settings of the run that showed its functions', () => {
   expect(first).toMatchObject({ values: { load: '7/s' }, candidate: { testnet: { spec: { load: { rate: 7 } } } } })
 })
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { type Coverage, NEVER_RAN } from '../../../api/observing/coverage.ts'
 import { type Candidate, type WrittenFault, withFaults } from '../candidate.ts'
-import { type CoveredRun, mostPromisingFirst, withRun } from './corpus.ts'
+import { type CoveredRun, nextSource, withRun } from './corpus.ts'
 
 /** Each function has one line, and first ran at this time. */
 const coverageOf = (times: Record<string, number>): Coverage => ({
@@ -53,10 +53,9 @@ const runWith = (more: Partial<CoveredRun> = {}): CoveredRun => ({
 const stagesOf = (...given: Parameters<typeof withRun>) =>
   withRun(...given).flatMap(({ stages }) => stages.map(({ faults: [first] }) => first?.name))
 
-test('a run is kept with its regular functions, and with the stages that reached new code', () => {
+test('a run is kept with its regular functions, and with the stages that first called others', () => {
   expect(withRun([], runWith(), undefined)).toMatchObject([
     {
-      newLines: 4,
       regular: ['commit'],
       stages: [
         { faults: [{ name: 'partition-1' }], functions: [{ name: 'redial', afterMs: 500 }] },
@@ -72,19 +71,19 @@ test('a run is kept with the functions that only a start runs, apart from the in
   expect(run?.starting).toEqual([{ name: 'db.open', during: ['start'] }])
 })
 
-test('code that an earlier run has reached makes no stage worth keeping, and no run', () => {
-  expect(stagesOf([], runWith(), coverageOf({ ...times, replay: NEVER_RAN }))).toEqual(['kill-1'])
-  expect(withRun([], runWith(), coverageOf(times))).toEqual([])
-})
-
-test('a setting that reaches new code before any fault keeps its run', () => {
-  expect(withRun([], runWith(), coverageOf({ ...times, init: NEVER_RAN }))).toMatchObject([{ newLines: 1, stages: [] }])
+test('a run without functions is not kept, and neither is one with failpoints at functions', () => {
+  expect(withRun([], runWith({ coverage: coverageOf({ unused: NEVER_RAN }) }), undefined)).toEqual([])
+  const held = withFaults(candidate, [
+    ...faults,
+    { name: 'hold-1', when: { event: 'function', name: 'commit' }, hold: {} },
+  ])
+  expect(withRun([], runWith({ candidate: held }), undefined)).toEqual([])
 })
 
 test('a function that another run called before its faults is not one of a stage', () => {
   const coverage = coverageOf({ ...times, init: 10_100 })
   const [run] = withRun([], runWith({ coverage }), coverageOf({ ...times, redial: NEVER_RAN }))
-  expect(run?.stages.flatMap(({ functions }) => functions.map(({ name }) => name))).toEqual(['redial'])
+  expect(run?.stages.flatMap(({ functions }) => functions.map(({ name }) => name))).toEqual(['redial', 'replay'])
 })
 
 test('the stage in which a run failed is not repeated', () => {
@@ -96,14 +95,10 @@ test('a stage that leaves nodes down is not repeated', () => {
   expect(stagesOf([], runWith({ candidate: lasting }), undefined)).toEqual(['partition-1'])
 })
 
-test('a run that reached little comes before one that reached much and was used', () => {
+test('the runs of the corpus take turns, the oldest first', () => {
   const [run] = withRun([], runWith(), undefined)
-  const corpus = [
-    { ...run!, newLines: 10_000, uses: 1 },
-    { ...run!, newLines: 30 },
-    { ...run!, newLines: 500 },
-  ]
-  expect(mostPromisingFirst(corpus).map(({ newLines }) => newLines)).toEqual([500, 10_000, 30])
+  const corpus = [1, 0, 0].map(uses => ({ ...run!, uses }))
+  expect(nextSource(corpus)).toBe(corpus[1])
 })
 
 test('the corpus has a bound', () => {

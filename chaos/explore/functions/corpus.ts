@@ -1,4 +1,4 @@
-// The corpus of a search: the drawn runs that have reached new code of the client, with the stages that did (ADR 32).
+// The corpus of a search: its latest runs, each with the functions of the client that it has seen run (ADR 32).
 
 import type { VariedValue } from '../../../api/experiment/variations.ts'
 import {
@@ -6,11 +6,10 @@ import {
   type FileCoverage,
   type FunctionCoverage,
   MAX_FUNCTION_NAME_CHARS,
-  NEVER_RAN,
 } from '../../../api/observing/coverage.ts'
 import { type Candidate, stagesIn, type WrittenFault, withEnd } from '../candidate.ts'
 
-/** If the corpus has more runs than this, the least promising one is dropped. */
+/** If the corpus has more runs than this, the oldest is dropped. */
 const MAX_CORPUS_RUNS = 12
 /** A list keeps at most this many functions, which is ample because a search tries only a few hundred in an hour. */
 const MAX_FUNCTIONS_OF_LIST = 2_048
@@ -27,8 +26,6 @@ export interface StageFunction extends PhasedFunction {
 
 export interface CorpusStage {
   readonly faults: readonly WrittenFault[]
-  /** The stage reached this many lines that no run had reached before. */
-  readonly newLines: number
   /** The run first called these functions in this stage, and no run has called them before its faults. */
   readonly functions: readonly StageFunction[]
 }
@@ -36,8 +33,6 @@ export interface CorpusStage {
 export interface CorpusRun {
   readonly testnet: Candidate['testnet']
   readonly values: Readonly<Record<string, VariedValue>>
-  /** This counts the new lines of the run's stages, and those that its settings reached before any fault. */
-  readonly newLines: number
   /** The nodes of this testnet call these functions every few blocks. */
   readonly regular: readonly string[]
   /**
@@ -68,15 +63,14 @@ function filesBeside(coverage: Coverage, earlier: Coverage | undefined): [FileCo
   })
 }
 
-/** Returns the corpus with the run, if that has reached code which the `earlier` runs have not. */
+/**
+ * Returns the corpus with the run. `earlier` is the coverage of the runs before it. A run that shows no function is left
+ * out, and so is one that was itself drawn from the corpus.
+ */
 export function withRun(corpus: readonly CorpusRun[], run: CoveredRun, earlier: Coverage | undefined): CorpusRun[] {
   const { candidate, values, stageStarts } = run
-  const files = filesBeside(run.coverage, earlier)
-  // For each line that no earlier run has reached, this is when it first ran. The time 0 means before any fault.
-  const newTimes = files.flatMap(([file, known]) =>
-    file.ranAfterMs.filter((ms, line) => ms !== NEVER_RAN && (known?.ranAfterMs[line] ?? NEVER_RAN) === NEVER_RAN),
-  )
-  const functions = files
+  if (candidate.experiment.spec.faults.some(({ when }) => when?.event === 'function')) return [...corpus]
+  const functions = filesBeside(run.coverage, earlier)
     .flatMap(([file, known]) =>
       file.functions.map((each, index) => ({ ...each, ranBeforeFaults: known?.functions[index]?.ranAfterMs === 0 })),
     )
@@ -86,44 +80,34 @@ export function withRun(corpus: readonly CorpusRun[], run: CoveredRun, earlier: 
     const toMs = starts[index + 1]?.[1] ?? Number.POSITIVE_INFINITY
     const isInStage = (ms: number): boolean => ms > 0 && ms >= fromMs && ms < toMs
     const faults = stagesIn(candidate).find(([first]) => (first?.stage ?? 1) === number)
-    const newLines = newTimes.filter(isInStage).length
     const own = functions
       .filter(({ ranAfterMs, ranBeforeFaults }) => isInStage(ranAfterMs) && !ranBeforeFaults)
       .map(({ name, during, ranAfterMs }) => ({ name, during, afterMs: Math.round(ranAfterMs - fromMs) }))
     // A stage that leaves nodes down until the end of the run is not kept, because later runs put other stages after
     // it.
-    return faults && newLines > 0 && faults.every(fault => withEnd(fault).duration === fault.duration)
-      ? [{ faults, newLines, functions: own.slice(0, MAX_FUNCTIONS_OF_LIST) }]
+    return faults && own.length > 0 && faults.every(fault => withEnd(fault).duration === fault.duration)
+      ? [{ faults, functions: own.slice(0, MAX_FUNCTIONS_OF_LIST) }]
       : []
   })
-  const newLines = stages.reduce((sum, stage) => sum + stage.newLines, newTimes.filter(ms => ms === 0).length)
-  if (newLines === 0) return [...corpus]
   const regular = functions.flatMap(({ name, isRegular, ranAfterMs }) => (isRegular && ranAfterMs === 0 ? name : []))
   const starting = new Map(functions.filter(isOfStart).map(({ name, during }) => [name, { name, during }]))
   const added = {
     testnet: candidate.testnet,
     values,
-    newLines,
     regular: [...new Set(regular)].slice(0, MAX_FUNCTIONS_OF_LIST),
     starting: [...starting.values()].slice(0, MAX_FUNCTIONS_OF_LIST),
     stages,
     uses: 0,
   }
-  return mostPromisingFirst([...corpus, added]).slice(0, MAX_CORPUS_RUNS)
+  return [...corpus, added].filter(hasFunctions).slice(-MAX_CORPUS_RUNS)
 }
 
 const isOfStart = ({ name, ranAfterMs, during }: FunctionCoverage): boolean =>
   ranAfterMs === 0 && during.length > 0 && !during.includes('run') && !GO_INITIALIZER.test(name)
 
-/**
- * Rates how promising a run is. The first run reaches thousands of new lines whatever it does, so only their order of
- * magnitude counts.
- */
-const potentialOf = ({ newLines, uses }: CorpusRun): number => Math.log1p(newLines) / (1 + uses)
+const hasFunctions = ({ regular, starting, stages }: CorpusRun): boolean =>
+  regular.length + starting.length + stages.length > 0
 
-export const mostPromisingFirst = (corpus: readonly CorpusRun[]): CorpusRun[] =>
-  corpus.toSorted((a, b) => potentialOf(b) - potentialOf(a))
-
-/** Returns whether a failpoint could wait at any function of the run. */
-export const hasFunctions = ({ regular, starting, stages }: CorpusRun): boolean =>
-  regular.length > 0 || starting.length > 0 || stages.some(({ functions }) => functions.length > 0)
+/** Returns the oldest of the runs that were used least, or undefined if the corpus is empty. */
+export const nextSource = (corpus: readonly CorpusRun[] = []): CorpusRun | undefined =>
+  corpus.toSorted((a, b) => a.uses - b.uses)[0]

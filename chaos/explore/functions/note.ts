@@ -1,4 +1,4 @@
-// Notes which code of the clients a run of the search has reached. The *corpus* keeps the runs that reached new code.
+// Notes which code of the clients a run of the search has reached. The *corpus* keeps runs with their functions.
 // Later runs *hold* a thread of the client at one of the functions that these runs called (theme.ts).
 
 import type { SearchKind } from '../../../api/results/search.ts'
@@ -6,10 +6,10 @@ import type { Verdict } from '../../../api/results/verdict.ts'
 import type { RunHistory } from '../../history/history.ts'
 import { coverageOfAll } from '../../model/run-coverage.ts'
 import type { SearchState } from '../state.ts'
-import { type CoveredRun, hasFunctions, withRun } from './corpus.ts'
+import { type CoveredRun, withRun } from './corpus.ts'
 import { HOLD } from './theme.ts'
 
-/** Adds the run's coverage to the state, and the run to the corpus if it has reached new code. */
+/** Adds the run's coverage to the state, and the run to the corpus. */
 export function noteCode(
   state: SearchState,
   drawn: Pick<CoveredRun, 'candidate' | 'values'>,
@@ -45,6 +45,6 @@ export function notDrawnOf(
   { notDrawn, coverage, corpus = [] }: SearchState,
   kinds: readonly SearchKind[],
 ): SearchState['notDrawn'] {
-  if (!coverage || !kinds.includes(HOLD) || corpus.some(hasFunctions)) return notDrawn
+  if (!coverage || !kinds.includes(HOLD) || corpus.length > 0) return notDrawn
   return { [HOLD]: coverage.unseen[0] ?? 'no run has shown a function of the client', ...notDrawn }
 }

@@ -1,8 +1,8 @@
 // The runs in which a search holds and crashes nodes at the functions that it has seen run. Each takes the testnet of a
-// run of the corpus, and repeats those of its stages that reached the most new code (ADR 32). Further stages hit the
-// functions of a running node, and those of its start.
+// run of the corpus, and repeats some of its stages with failpoints at the functions that only they reached (ADR 32).
+// Further stages hit the functions of a running node, and those of its start.
 //
-// The *corpus* keeps the earlier runs that reached new code. A *failpoint* holds a thread when it enters a function. A
+// The *corpus* keeps earlier runs with their functions. A *failpoint* holds a thread when it enters a function. A
 // *regular* function is one that nodes call every few blocks.
 
 import type { SearchKind } from '../../../api/results/search.ts'
@@ -116,8 +116,6 @@ const repeatedStage =
     if (attempt >= 2 * STRONG_ATTEMPTS) return attempt === 2 * STRONG_ATTEMPTS ? [...faults] : []
     const { chance, space } = choose
     const after = attempt % 2 === 1 ? faults[0]?.name : undefined
-    // The stage may already have faults named `function-N`, so the new ones continue those numbers.
-    const taken = Math.max(...faults.map(({ name }) => Number(/^function-(\d+)$/.exec(name)?.[1] ?? 0)))
     const hasShutdown = faults.map(writtenTraits).some(traits => endsProcess(traits) && traits.process !== 'kill')
     const added = functions.flatMap(({ name, during: phases, afterMs }, index) => {
       const during = after ? undefined : phases.find(phase => phase === 'start' || phase === 'catch-up')
@@ -128,9 +126,7 @@ const repeatedStage =
       const restartsMs = functions.length * (space.startMs ?? 0)
       const within = tenthsText(LATER_FACTOR * afterMs + restartsMs + awaitedMs(space.testnet, space.startMs))
       const when = { name, ...(after && { after }), ...(during && { during }), within }
-      return kind
-        ? faultAt(kind, taken + index + 1, { ...when, ...watchedAt(Math.floor(attempt / 2), kind, choose) })
-        : []
+      return kind ? faultAt(kind, index + 1, { ...when, ...watchedAt(Math.floor(attempt / 2), kind, choose) }) : []
     })
     return [...afterLead(faults), ...added]
   }
@@ -153,14 +149,10 @@ export function functionsTheme(source: CorpusRun, { kinds, drawn, chance }: Func
     items.toSorted((a, b) => (drawn[nameOf(a)] ?? 0) - (drawn[nameOf(b)] ?? 0))
   const regular = leastDrawn(shuffled(source.regular, chance.rng), name => name)
   const starting = kinds.includes('kill') ? leastDrawn(shuffled(source.starting, chance.rng), ({ name }) => name) : []
-  // A stage that has reached much code has a greater chance.
-  const chosen = source.stages
-    .map(stage => ({ stage, rank: Math.log1p(stage.newLines) * chance.rng() }))
-    .sort((a, b) => b.rank - a.rank)
-    .slice(0, STAGES_OF_EACH)
+  const chosen = shuffled(source.stages, chance.rng).slice(0, STAGES_OF_EACH)
   // They keep their order, because one may change the validators or the release for the next.
   const repeated = source.stages
-    .filter(stage => chosen.some(each => each.stage === stage))
+    .filter(stage => chosen.includes(stage))
     .map(stage => {
       const isOfRun = ({ during }: StageFunction): number => Number(during.includes('run'))
       // Among functions that were drawn equally often, prefer those that run only in a start, a catch-up or a stop.
