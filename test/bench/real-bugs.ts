@@ -22,7 +22,7 @@ export const realBugs: Readonly<Record<string, RealBug>> = {
 
 /**
  * Somebody who did not know the search chose these from changelogs. Nobody reads the report of one before it has been searched.
- * The first attempt has the search of commit 4b1ab357, which must not change until all are done.
+ * The first attempt at all but btcd-2480 had the search of commit 4b1ab357.
  */
 export const unseenBugs: Readonly<Record<string, RealBug>> = {
   'etcd-13494': ['etcd', 'v3.5.1', 'v3.5.2'],
