@@ -174,7 +174,7 @@ async function heldOutRows(options: BenchOptions): Promise<Row[]> {
       name: `held-out bugs that were reported within ${HELD_OUT_FOR}`,
       value: found.length,
       unit: 'bugs',
-      aim: '>= 10',
+      aim: '>= 11',
     },
     { name: 'the fewest of one class', value: fewest, unit: 'bugs', aim: '>= 2' },
     { name: 'their total time until reported', value, unit: 's', ...compared },
