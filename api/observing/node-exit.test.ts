@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type EndRequest, isCrash, readExits } from './node-exit.ts'
+import { describeExit, type EndRequest, isCrash, lastOutputOf, linesToRead, readExits } from './node-exit.ts'
 
 const line = (level: string, msg: string, fields = {}): string =>
   JSON.stringify({ time: '2026-01-01T00:00:00.000Z', level, msg, ...fields })
@@ -53,4 +53,11 @@ test('a kill does not claim a crash that came before it', () => {
   expect(readExits({ at: 9, code: 1, signal: null, client }, [], { askedBy: 'experiment', at: 8 })).toEqual(
     client.exits,
   )
+})
+
+test("finds a panic above a long stack in a container's log", () => {
+  const stack = Array.from({ length: 500 }, () => ['main.(*Store).Save(0xc0000a2000)', '\t/src/store.go:31 +0x27'])
+  const log = ['committed a block', 'panic: wrong app hash', '', 'goroutine 1 [running]:', ...stack.flat()]
+  const exit = describeExit({ at: 7, code: 2, signal: null, ...lastOutputOf(log.slice(-linesToRead(2))) })
+  expect(exit.reason).toBe('ended with exit code 2: panic: wrong app hash')
 })

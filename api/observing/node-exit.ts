@@ -2,6 +2,7 @@
 // The last words are the lines of its output that say why it ended.
 
 import { z } from 'zod'
+import { GoCrash } from '../../foundation/process/go-crash.ts'
 import { endText, withoutUsage } from '../../foundation/process/process-end.ts'
 import { required } from '../../foundation/required.ts'
 import { span } from '../../foundation/text/format.ts'
@@ -151,6 +152,21 @@ export type ClientReport = z.infer<typeof clientReportSchema>
 
 /** The reason for a crash is looked for in this many last lines of the log. */
 export const LAST_WORDS_LINES = 50
+/** Go ends with this exit code after a panic or a fatal error. */
+const GO_CRASH_CODE = 2
+/** The stacks of a thousand goroutines fit into this many lines. */
+const GO_CRASH_LINES = 20_000
+
+/** Returns how many last lines of a container's log `lastOutputOf` needs after an exit with this code. */
+export const linesToRead = (code: number): number => (code === GO_CRASH_CODE ? GO_CRASH_LINES : LAST_WORDS_LINES)
+
+/** Returns what `describeExit` needs of the last lines of a container's log. */
+export function lastOutputOf(lines: readonly string[]): Pick<ObservedExit, 'output' | 'words'> {
+  const crash = new GoCrash()
+  for (const line of lines) crash.read(line)
+  const output = lines.slice(-LAST_WORDS_LINES).join('\n')
+  return { output, words: crash.before(output) }
+}
 
 /** Returns the log line that reports a node's exit. */
 export const exitLine = (node: string, { reason }: ProcessExit, askedBy?: EndRequest['askedBy']): string =>

@@ -3,10 +3,11 @@
 
 import { existsSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { faultOn, grows, hung, lateBy } from '../../test/fixtures/chaos/growing-runs.ts'
+import { faultOn, grows, hung, lateBy, paused } from '../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
   anotherFault,
+  changedAt,
   ends,
   finalizedAt,
   forked,
@@ -72,6 +73,66 @@ describe('a node that the platform has left without data', () => {
   ])
 })
 
+describe('a node that has lost its data with its pod', () => {
+  const lost = all(interrupted('b', 44_000, 47_000, { takes: 'pod', data: 'lost' }), restarted(['b'], 47_000))
+  testFinding('crash', [
+    ['may fail to start', 'interrupted', 'b crashed', lost, silent(44_000, Infinity, ['b']), ends(['b'], 55_000)],
+    ['may not crash once it follows the chain again', 'proof', 'b crashed', lost, ends(['b'], 55_000)],
+  ])
+  const forks = withEvent('c', { at: 50_000, kind: 'finalized', hash: 'other', height: 12 })
+  const wiped = (node: string, at: number) => stoppedBy({ kind: 'kill', wipe: true }, [node], at)
+  testFinding('fork', [
+    ['explains a fork together with a wiped node', 'interrupted', 'forked', forks, lost, wiped('d', 30_000)],
+    ['does not if that wipe came later', 'proof', 'forked', forks, lost, wiped('d', 55_000)],
+    ['wipes alone explain none', 'proof', 'forked', forks, wiped('b', 30_000), wiped('d', 30_000)],
+  ])
+})
+
+describe('an interruption that was noticed late', () => {
+  const checkFails: RecordChange = run => {
+    run.experiment = { ...run.experiment, checks: [{ name: 'p', command: ['p'], everyMs: 1_000, timeoutMs: 4_000 }] }
+    const passes = [19_000, 21_000].map(from => ({ from, to: from + 100 }))
+    const misses = [{ from: 29_900, to: 30_000, exitCode: 1, output: '' }]
+    run.checks = [{ name: 'p', tries: 40, slowestMs: 100, passes, misses }]
+  }
+  testFinding('check-p', [
+    ['excuses a failure shortly before it', 'interrupted', 'code 1', checkFails, interrupted('b', 38_000, 39_000)],
+    ['excuses none long before it', 'promise', 'code 1', checkFails, interrupted('b', 42_000, 43_000)],
+    [
+      'a change of the testnet is never noticed late',
+      'promise',
+      'code 1',
+      checkFails,
+      changedAt(38_000, 'b', 'restarted'),
+    ],
+  ])
+})
+
+describe('a node whose settings a person has changed', () => {
+  const forgets = all(restarted(['b'], 55_000), finalizedAt(55_000, 57_000, ['b'], 'm12', 12))
+  testFinding('durability', [
+    [
+      'may come back without its blocks',
+      'changed-testnet',
+      'b came back',
+      forgets,
+      changedAt(54_900, 'b', 'reconfigured'),
+    ],
+    ['excuses no other node', 'proof', 'b came back', forgets, changedAt(54_900, 'c', 'reconfigured')],
+  ])
+})
+
+describe('an interruption that began after the last sample', () =>
+  testFinding('healed', [
+    [
+      'excuses nothing that the samples show',
+      'promise',
+      'had not healed',
+      staysApart,
+      interrupted('b', times.done + 1_000, 99_000),
+    ],
+  ]))
+
 describe('a process that the platform has stopped', () =>
   testFinding('crash', [
     ['may end badly meanwhile', 'passed', '', interrupted('b', 46_000, 48_000), ends(['b'], 47_000)],
@@ -108,6 +169,7 @@ describe('on attached nodes', () => {
     hung(times.injected, 41_000, ['b']),
   )
   const neverBack = silent(41_000, Infinity, ['b'])
+  const frozen = all(grows({ makerOf: () => 'a' }), paused(['b']))
   const backAndGone = all(restarted(['b'], 40_500), silent(41_400, Infinity, ['b']))
   testFinding('healed', [
     ['a step may have cut them', 'failed-command', 'the step fault-1 may have', inContainers, staysApart, step(0)],
@@ -118,6 +180,15 @@ describe('on attached nodes', () => {
     ['one that only lacks counters excuses nothing', 'promise', '', inContainers, staysApart, idleFault],
     ['the command `start` may not have worked', 'failed-command', '`start` may not', killed, byCommands, neverBack],
     ['one answer shows that it has', 'promise', '', killed, byCommands, backAndGone],
+    [
+      'the command `resume` may not have worked',
+      'failed-command',
+      '`resume` may not',
+      frozen,
+      byCommands,
+      hung(times.injected, Infinity, ['b']),
+    ],
+    ['an answer after the pause shows that it has', 'promise', '', frozen, byCommands, hung(40_700, Infinity, ['b'])],
     ['a block that has crossed the cut shows that `heal` has', 'promise', '', byCommands, forked(45_000, Infinity)],
   ])
 })
@@ -139,6 +210,13 @@ describe('a restart for a failpoint in a shutdown, whose fault has then not begu
       'interrupted',
       'for the failpoint of late',
       forked(times.gone, 53_000),
+      restartedBy('trellis'),
+    ],
+    [
+      'excuses no split that outlasts that recovery',
+      'promise',
+      '',
+      all(grows({ end: 90_000 }), forked(60_000, Infinity)),
       restartedBy('trellis'),
     ],
     ['excuses nothing if Trellis has not asked for it', 'promise', '', forked(times.gone, 53_000), restartedBy('user')],
@@ -194,6 +272,10 @@ describe('damage to the files of a node', () => {
   testFinding('reads', [
     ['excuses its errors from then on', 'untested', '', grows(), failsReads, damagedAt(25_000)],
     ['excuses no earlier ones', 'promise', 'b failed every read', grows(), failsReads, damagedAt(60_000)],
+  ])
+  testFinding('alarms', [
+    ['excuses a panic after it', 'passed', 'does not count', damagedAt(25_000), panic(25_500)],
+    ['excuses no earlier one', 'proof', 'boom', damagedAt(25_000), panic(22_000)],
   ])
   const goesBack = finalizedAt(55_000, 57_000, ['b'], 'm12', 12)
   testFinding('fork', [

@@ -32,8 +32,9 @@ import { effectsOf } from './effects.ts'
 import { followsAgainAt } from './health.ts'
 
 /**
- * Something that was done to a node in this time, and that is not one of the experiment's faults. In the comments
- * below, "it" is that event. A failure that it explains becomes a *doubt*, which makes the run inconclusive.
+ * An *excuse* is a reason for which the judge does not blame a node (README.md lists all). This type describes those
+ * that the experiment did not plan, such as an eviction or a side effect of a fault. In the comments below, "it" is
+ * that event. A failure that it explains becomes a *doubt*, which makes the run inconclusive.
  */
 export interface Excuse extends TimeSpan {
   readonly node: string
@@ -62,7 +63,7 @@ export interface Excuse extends TimeSpan {
  */
 export type Premise = 'calm' | 'start' | 'disk' | 'chain' | 'threads'
 
-/** What the end of a process takes for granted, whether an exit or a panic shows it. */
+/** What the end of a process takes for granted if nothing says why it ended, as when only its new pid shows it. */
 export const crashPremises: readonly Premise[] = ['start', 'threads']
 
 /**
@@ -78,7 +79,7 @@ const listExcuses = oncePerHistory((history): Excuse[] => [
   ...unknownCommands(history),
   ...endedWrappers(history),
   ...failpointRestarts(history),
-  ...missingServices(history),
+  ...listServiceExcuses(history),
   ...rateLimits(history),
   ...missedJumps(history),
 ])
@@ -262,6 +263,12 @@ function missingServices(history: RunHistory): Excuse[] {
     })
   })
 }
+
+/** Returns the times in which a node may only have waited for a service that a fault had hit. */
+export const serviceWaitsOf = (history: RunHistory, node: string): Excuse[] =>
+  listServiceExcuses(history).filter(excuse => excuse.node === node && excuse.harm === 'wait')
+
+const listServiceExcuses = oncePerHistory(missingServices)
 
 /**
  * Returns excuses for the silences and the refused readings of nodes that applied a rate limit to Trellis' requests.

@@ -43,8 +43,9 @@ export const PROGRAM_ERROR = anyOf(
   /\bSIG(?:SEGV|BUS|FPE)\b/,
   alarmPatterns.race,
   alarmPatterns.sanitizer,
-  /\bdouble free\b|\b(?:free|malloc)\(\): /,
+  /\bdouble free\b|\b(?:free|malloc|realloc|munmap_chunk)\(\): |\*\*\* (?:stack smashing|buffer overflow) detected/,
   /\bruntime error: |\bfatal error: (?:concurrent map|fault|sync: )|\bclosed channel\b|\bsync: .*WaitGroup/,
+  /\bassignment to entry in nil map\b/,
   /\bindex out of bounds: |\bout of range for slice\b|\battempt to \w+ with overflow\b/,
 )
 

@@ -4,10 +4,10 @@
 import { describeExit, type EndRequest, type ProcessExit, signalsOf } from '../../api/observing/node-exit.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { freeze, thaw } from '../../foundation/process/freeze.ts'
+import { GoCrash } from '../../foundation/process/go-crash.ts'
 import { isProcessRunning, processTree } from '../../foundation/process/process-usage.ts'
 import { sendSignal } from '../../foundation/process/signals.ts'
 import { required } from '../../foundation/required.ts'
-import { GO_FATAL_ERROR } from '../../foundation/text/alarm-patterns.ts'
 import type { NodeChild } from '../node-child.ts'
 import { endOfChild, type LifeEnd, type NodeLife } from './node-life.ts'
 import { OutputLines, type OutputParts } from './output-lines.ts'
@@ -37,8 +37,7 @@ export class ProgramLife implements NodeLife {
   readonly #asked = Promise.withResolvers<void>()
   #request: 'shutdown' | 'kill' | undefined
   #descendants: number[] = []
-  /** Go's reason for ending the process is kept by itself, because the stacks after it may fill all of `output`. */
-  #fatalLine = ''
+  readonly #crash = new GoCrash()
 
   constructor(child: NodeChild, parts: ProgramLifeParts) {
     this.#child = child
@@ -47,7 +46,7 @@ export class ProgramLife implements NodeLife {
     for (const stream of [child.stdout, child.stderr]) {
       const read = parts.stream?.()
       const onLine = (line: string): void => {
-        if (!this.#fatalLine && GO_FATAL_ERROR.test(line)) this.#fatalLine = `${line}\n`
+        this.#crash.read(line)
         read?.(line)
       }
       const lines = new OutputLines({ ...parts, onLine })
@@ -113,7 +112,7 @@ export class ProgramLife implements NodeLife {
       ...facts,
       process: name,
       output,
-      words: this.#fatalLine + output,
+      words: this.#crash.before(output),
       limit: 'client.exec.stopTimeout',
     })
   }

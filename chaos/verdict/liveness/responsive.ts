@@ -17,7 +17,16 @@ import { whySilent } from '../../history/nodes/process-lines.ts'
 import { type NodeTimeline, timelinesOf } from '../../history/nodes/timeline.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { type RunRound, usualRoundMs } from '../../history/rounds.ts'
-import { isWithin, lastIndexUpTo, mayAddUp, overruns, partsInside, type Spell, totalMs } from '../../history/spans.ts'
+import {
+  isWithin,
+  lastIndexUpTo,
+  mayAddUp,
+  overruns,
+  partsInside,
+  type Spell,
+  totalMs,
+  unionOf,
+} from '../../history/spans.ts'
 import { moment } from '../../history/wording.ts'
 import { nodesBehind } from '../../model/chain/convergence.ts'
 import type { Reachability, TimeSpan } from '../../model/network/connectivity.ts'
@@ -25,12 +34,14 @@ import {
   type Answer,
   type CheckResult,
   doubts,
+  excusedBy,
   fails,
   missedLimit,
   orPasses,
   passes,
   type Statement,
 } from '../answer.ts'
+import { serviceWaitsOf } from '../excuses.ts'
 import { answersOwed, healthOf } from '../health.ts'
 import { blockOwedWithinMs } from './halt.ts'
 import { findHungRequests } from './hung-requests.ts'
@@ -92,7 +103,8 @@ function lateReturns(history: RunHistory, { name: node, answers, stops, slowed }
 
 /**
  * Returns at most one answer on a node's spells of one kind. They fail if they add up to more than `limitMs`, and are a
- * doubt if a late machine or a lost request can explain that. `what` describes a spell, after the node's name.
+ * doubt if a late machine, a lost request or a wait for a service can explain that. `what` describes a spell, after
+ * the node's name.
  */
 function judgeSpells(
   history: RunHistory,
@@ -114,12 +126,20 @@ function judgeSpells(
     return { text, at, nodes: [node], limit, evidence: [whySilent(history, node, at) ?? []].flat() }
   }
   const tooLong = overruns(spells, limitMs, 'certainMs')
-  const certain = tooLong.find(group => group.some(({ mayBeLostRequest }) => !mayBeLostRequest))
+  const waits = serviceWaitsOf(history, node)
+  const waitsIn = (group: readonly Spell[]) => group.flatMap(spell => partsInside(waits, spell))
+  const unexcused = spells.map(spell => ({
+    ...spell,
+    certainMs: Math.max(0, spell.certainMs - totalMs(unionOf(waitsIn([spell])))),
+  }))
+  const certain = overruns(unexcused, limitMs, 'certainMs').find(group => group.some(it => !it.mayBeLostRequest))
   if (certain) return [fails('promise', describe(certain))]
   const isOpen = mayAddUp(spells, limitMs, lastRoundAt)
   const [possible] = overruns(spells, limitMs, 'ms')
   const last = spells.at(-1)
   const isSilent = last !== undefined && last.to >= lastRoundAt
+  const [wait] = waitsIn(tooLong[0] ?? [])
+  if (tooLong[0] && wait) return [excusedBy(wait, describe(tooLong[0]), isOpen || isSilent)]
   if (tooLong[0])
     return [
       doubts('missing-data', describe(tooLong[0], ', but single requests may have been lost'), isOpen || isSilent),

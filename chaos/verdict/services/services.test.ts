@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { grows, hung, pausing } from '../../../test/fixtures/chaos/growing-runs.ts'
 import {
   all,
   anotherFault,
@@ -304,6 +305,66 @@ testFinding('crash', [
   ['that service is only slow', 'missing-data', 'b crashed', unlisted(['b']), slowness, nodeEndsAt(23_000)],
   ['it may need the service', 'missing-data', '`depends_on`', unlisted(['a']), outage, nodeEndsAt(23_000)],
   ['the Testnet says that the service only uses it', 'proof', 'b crashed', indexer(), outage, nodeEndsAt(23_000)],
+])
+
+const waits = all(unlisted(['b']), hung(46_000, 54_000, ['b']))
+const slowMeanwhile = anotherFault(slightDelay, ['indexer'], 45_000, 55_000)
+const signsTwice: RecordChange = run => {
+  for (const node of run.testnet.nodes) node.validator = node.name
+  run.events.push({ node: 'a', event: { at: 58_000, kind: 'equivocation', producer: 'b', height: 24 } })
+}
+const wipe = anotherFault({ kind: 'kill', wipe: true }, ['indexer'], 22_000, 26_000)
+
+const stands = all(
+  grows({ gapAfter: pausing(45_000, 62_000) }),
+  testnet({ blocks: 'turns', finality: 'instant' }),
+  unlisted(names),
+)
+const downBetween = (from: number, to: number) => anotherFault({ kind: 'kill' }, ['indexer'], from, to)
+
+testFinding('halt', [
+  ['the chain may wait for a service that its nodes need', 'passed', '', stands, downBetween(45_000, 61_000)],
+  [
+    'a slow service makes that wait a doubt',
+    'missing-data',
+    'hit indexer',
+    stands,
+    anotherFault(slightDelay, ['indexer'], 45_000, 61_000),
+  ],
+  ['it may not once that service is back', 'promise', 'halted', stands, outage],
+])
+
+testFinding('responsive', [
+  ['a node may wait while a service that it needs is down', 'passed', '', waits, downBetween(45_000, 55_000)],
+  ['it may while that service is slow', 'missing-data', 'hit indexer', waits, slowMeanwhile],
+  [
+    'so may a node that is not known to need it',
+    'missing-data',
+    '`depends_on`',
+    unlisted(['a']),
+    hung(46_000, 54_000, ['b']),
+    downBetween(45_000, 55_000),
+  ],
+  ['it may not once that service is back', 'promise', 'b hung', waits, slowness],
+  [
+    'a short wait does not excuse a long silence',
+    'promise',
+    'b hung',
+    waits,
+    anotherFault(slightDelay, ['indexer'], 45_000, 47_000),
+  ],
+])
+
+testFinding('signing', [
+  [
+    'a node may sign twice if its service has lost its data',
+    'missing-data',
+    'which b needs',
+    unlisted(['b']),
+    wipe,
+    signsTwice,
+  ],
+  ['it may not if that service has kept its data', 'proof', 'b signed twice', unlisted(['b']), outage, signsTwice],
 ])
 
 test('a node must recover only if its service does', () => {

@@ -7,7 +7,8 @@ import type { ActionOptions, NodeAction, ProcessAct } from '../../../api/control
 import {
   describeExit,
   exitLine,
-  LAST_WORDS_LINES,
+  lastOutputOf,
+  linesToRead,
   type ProcessExit,
   type stopSignals,
 } from '../../../api/observing/node-exit.ts'
@@ -236,8 +237,8 @@ export class AttachedContainer extends AttachedNode {
       this.#group.client?.exec?.cleanExitCodes?.includes(code) ||
       (code === 1 && !this.attached?.observer.watch.startedWith)
     await Promise.race([log.copied, pause(LAST_LINES_WITHIN_MS)])
-    const output = tailLog(this.#logFile, LAST_WORDS_LINES, log.from).join('\n')
-    const end = { at, code: signal ? null : code, signal, sent, tookMs: at - (hold?.at ?? at), output }
+    const output = lastOutputOf(tailLog(this.#logFile, linesToRead(code), log.from))
+    const end = { at, code: signal ? null : code, signal, sent, tookMs: at - (hold?.at ?? at), ...output }
     const exit = describeExit({ ...end, limit: 'exec.stopTimeout', ...(isClean && { hasCleanCode: true }) })
     this.#addExit({ ...exit, askedBy })
   }

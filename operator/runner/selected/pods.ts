@@ -3,7 +3,7 @@
 // case is an *interruption* (chaos/journal/record.ts).
 
 import { AIM_EVERY_MS, ATTACH_ALLOWED, ATTACH_LABEL, type PodMember } from '../../../api/cluster/pod-members.ts'
-import { describeExit, LAST_WORDS_LINES, type ProcessExit } from '../../../api/observing/node-exit.ts'
+import { describeExit, lastOutputOf, linesToRead, type ProcessExit } from '../../../api/observing/node-exit.ts'
 import { changeAt } from '../../../chaos/history/nodes/interruptions.ts'
 import { type Interruption, MAX_NODE_ERRORS } from '../../../chaos/journal/record.ts'
 import { pause } from '../../../foundation/async/pause.ts'
@@ -281,7 +281,7 @@ export class SelectedPods implements NodePods {
     // A node may take part in the chain while it shuts down.
     if (asked) asked.interruption.from = Math.max(asked.at, from)
     const isPrevious = nodeContainer(view)?.state?.terminated?.containerID !== end.containerID
-    const tail = { container, isPrevious, lines: LAST_WORDS_LINES }
+    const tail = { container, isPrevious, lines: linesToRead(end.exitCode) }
     const log = readContainerLog(this.#options.api, pod.metadata, tail).catch(() => end.message ?? '')
     const [output] = await Promise.all([log, pause(EVENT_WITHIN_MS)])
     const killing = this.#killings.get(node)
@@ -302,7 +302,7 @@ export class SelectedPods implements NodePods {
       return void this.#addInterruption({ ...taken, from: Math.min(from, killing?.at ?? from), reasons })
     const exit = describeExit({
       at,
-      output,
+      ...lastOutputOf(output.trimEnd().split('\n')),
       code: isKilled ? null : code,
       signal: isKilled ? 'SIGKILL' : null,
       ...(asked && { sent: asked.sent.filter(each => isKilled || each !== 'SIGKILL'), tookMs: at - asked.at }),
