@@ -9,11 +9,12 @@ export const isShared = (host: string): boolean => sharedHosts.has(host)
 
 /**
  * Returns the host of an address such as `/ip4/10.0.0.1/tcp/4001` or `ws://10.0.0.1:80`, or an empty string if it
- * has none.
+ * has none. An IPv6 address has no brackets, so that both forms give the same host.
  */
 export function hostOf(address: string): string {
   if (address.startsWith('/')) return address.split('/')[2] ?? ''
-  return /^[a-z]+:\/\/(\[[^\]]*\]|[^:/]*)/.exec(address)?.[1] ?? ''
+  const [, ipv6, other = ''] = /^[a-z]+:\/\/(?:\[([^\]]*)\]|([^:/]*))/.exec(address) ?? []
+  return ipv6 ?? other
 }
 
 /**

@@ -13,7 +13,9 @@ export async function readExactly(stream: Duplex, count: number, signal?: AbortS
   try {
     for (;;) {
       const bytes: Buffer | null = stream.read(count)
-      if (bytes !== null) return bytes
+      if (bytes?.length === count) return bytes
+      // A stream that has ended returns whatever is left.
+      if (bytes !== null) throw new Error(`the connection ended after ${bytes.length} of ${count} bytes`)
       await once(stream, 'readable', { signal: ended })
     }
   } finally {

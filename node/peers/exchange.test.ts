@@ -44,6 +44,7 @@ test.each([
   ['/ip4/127.0.0.5/tcp/9/ws', '127.0.0.5', '127.0.0.5'],
   ['/ip6/2001:db8::1/tcp/9', '2001:db8::1', '2001:db8'],
   ['ws://10.1.2.3:80', '10.1.2.3', '10.1'],
+  ['ws://[2001:db8::1]:80', '2001:db8::1', '2001:db8'],
   ['/dns/node.example/tcp/9', 'node.example', 'node.example'],
 ])('host and network group of %s', (address, host, group) => {
   expect(hostOf(address)).toBe(host)
