@@ -58,6 +58,11 @@ import { MAX_RUN_FAULTS } from '../model/values.ts'
  */
 export const RUN_VERSION = 2
 export const MAX_EVENTS = 500_000
+/**
+ * Only up to this many nodes does the runner ask for earlier events, because those of a larger testnet would not fit
+ * into the record.
+ */
+export const MAX_NODES_WITH_HISTORY = 100
 export const MAX_USAGE_SAMPLES = 50_000
 export const MAX_RUNNER_STALLS = 50_000
 /** Old blocks are read from at most this many nodes, in `HISTORY_PAGES` pages of `HISTORY_PAGE_BLOCKS` blocks each. */

@@ -2,7 +2,7 @@
 // each chain.
 
 import type { JournalSink } from '../journal/entries.ts'
-import type { PreviousRound, RunRecord } from '../journal/record.ts'
+import { MAX_NODES_WITH_HISTORY, type PreviousRound, type RunRecord } from '../journal/record.ts'
 import type { Experiment } from '../model/values.ts'
 import type { JournalProgress } from '../progress/progress.ts'
 import { reasonOf } from '../target/reason.ts'
@@ -24,11 +24,6 @@ import type { SharedRun } from './shared-run.ts'
 import { OwnWorkload } from './user-commands/own-workload.ts'
 import { runFinalChecks, startRepeatedChecks } from './user-commands/user-checks.ts'
 
-/**
- * Only up to this many nodes does the runner ask for earlier events, because those of a larger testnet would not fit
- * into the record.
- */
-const MAX_NODES_WITH_HISTORY = 100
 /** After this many rounds without any answer, the runner checks whether the testnet still exists. */
 const SILENT_ROUNDS = 4
 /** Before it refuses a run, the runner waits at most this long for one more round of samples. */

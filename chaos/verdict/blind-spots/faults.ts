@@ -7,6 +7,7 @@ import { MAIN_PROCESS } from '../../../api/client/exec.ts'
 import { dropsEverything } from '../../../api/control/link.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import type { RunHistory } from '../../history/history.ts'
+import { nodesOutOfReach } from '../../history/nodes/usage-figures.ts'
 import { isWithin } from '../../history/spans.ts'
 import { actsOnLinks } from '../../model/network/link-rules.ts'
 import type { FaultTraits } from '../../model/traits.ts'
@@ -80,4 +81,11 @@ export function findStartUnderSlowLink({ record, windows, stops }: RunHistory): 
       return `the links of ${stop.node} may have been normal for some seconds after its start, despite ${window.record.fault}`
   }
   return undefined
+}
+
+/** Finds the nodes of which Trellis watches only a wrapper, such as a script that calls `docker run`. */
+export function findClientsOutOfReach({ record }: RunHistory): string | undefined {
+  const nodes = [...nodesOutOfReach(record)]
+  if (nodes.length === 0) return undefined
+  return `Trellis watches only a wrapper of ${listed(nodes, 3)}, so a crash of the client may pass if something else restarts it`
 }

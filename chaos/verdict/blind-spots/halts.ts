@@ -12,6 +12,7 @@ import type { RunHistory, Window } from '../../history/history.ts'
 import { oncePerHistory } from '../../history/once.ts'
 import { isWithin, unionOf } from '../../history/spans.ts'
 import { moment } from '../../history/wording.ts'
+import { MAX_NODES_WITH_HISTORY } from '../../journal/record.ts'
 import type { TimeSpan } from '../../model/network/connectivity.ts'
 import { disturbancesOf } from '../effects.ts'
 import { pausesIn } from '../limits/phase-figures.ts'
@@ -121,4 +122,13 @@ export function findChangedRotation(history: RunHistory): string | undefined {
   if (!faults || !hasRotation(record.testnet)) return undefined
   if (validatorSetsIn(history, { from: began, to: faults.to }).length === 1) return undefined
   return 'the validator set has changed, so several short waits within one round of turns were not added up to a halt'
+}
+
+/**
+ * Finds a later round of a soak test whose testnet is so large that the runner did not ask for the events since the
+ * previous round.
+ */
+export function findUnwatchedGap({ record: { previous, testnet } }: RunHistory): string | undefined {
+  if (!previous || testnet.nodes.length <= MAX_NODES_WITH_HISTORY) return undefined
+  return `the testnet has more than ${MAX_NODES_WITH_HISTORY} nodes, so a halt or a hang between two rounds would pass`
 }

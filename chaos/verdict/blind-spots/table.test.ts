@@ -120,6 +120,23 @@ const withGasPrice = all(
   sending('own', { price: '7' }),
 )
 
+const laterRound: RecordChange = run => {
+  run.previous = { endedAt: 500, blockIntervalMs: 1_000, hadLoad: false, nodes: [] }
+}
+const grownTo =
+  (count: number): RecordChange =>
+  ({ testnet: { nodes } }) => {
+    while (nodes.length < count) nodes.push({ ...nodes[0]!, name: `n${nodes.length}`, peerId: `id${nodes.length}` })
+  }
+const usageOfB =
+  (fields: { isOutOfReach?: true }): RecordChange =>
+  run =>
+    void run.usage.push({ at: 10_000, node: 'b', memoryBytes: 1, cpuMs: 1, diskBytes: 1, ...fields })
+const draftThat =
+  (result: 'succeeded' | 'refused'): RecordChange =>
+  run =>
+    void Object.assign(run, { draftResults: [{ label: 'd1', at: 25_000, result }] })
+
 /** Returns a route on which a transfer appears, and then vanishes unpaid. */
 function routeWithLoss(hasTotals: boolean): RouteRecord {
   const unpaid = { id: '7', arrived: [], refunded: [] }
@@ -155,6 +172,12 @@ const cases: Readonly<Record<string, readonly [text: string, applies: Run, ...ot
     'has changed',
     all(steady, setsUpTo30And(31)),
     all(steady, validatorsFrom(0, [2, 1, 1, 1])),
+  ],
+  'Gaps in a large soak': [
+    'more than 100 nodes',
+    all(laterRound, grownTo(101)),
+    all(laterRound, grownTo(100)),
+    grownTo(101),
   ],
   'Unseen validator sets': [
     '3 blocks before height 34',
@@ -200,6 +223,7 @@ const cases: Readonly<Record<string, readonly [text: string, applies: Run, ...ot
     all(steady, attached, killAt(45_000)),
     all(steady, killAt(30_000)),
   ],
+  'Clients out of reach': ['only a wrapper of b', usageOfB({ isOutOfReach: true }), usageOfB({})],
   'Excused errors': [
     'b failed every read for 10.0 s',
     all(steady, readErrors(late)),
@@ -227,6 +251,7 @@ const cases: Readonly<Record<string, readonly [text: string, applies: Run, ...ot
   ],
   'Losses to a full mempool': ['the loss of 1 transaction', lostInFullPool, all(lostInFullPool, executing('x', 'm40'))],
   'Excused failures in blocks': ['1 transaction failed', failsInBlock({ isOutOfGas: true }), failsInBlock({})],
+  'Bugs that all nodes share': ['if all nodes agree', draftThat('succeeded'), draftThat('refused'), all()],
   'Hidden fees': ['receiptsShowFees', testnet({ receiptsShowFees: false }), all()],
   'Load between runs': ['1 transaction that', all(withGasPrice, executing('other', 'm40')), withGasPrice],
   'Bridge without totals': ['transfer 7 of the bridge way', routeWithLoss(false), routeWithLoss(true)],
@@ -288,5 +313,8 @@ describe('the page of the known limits', () => {
       'Emulated images',
       'Start scripts that detach the client',
       'Start scripts without `exec`',
+      'Unsigned Bitcoin payments',
+      'Small leaks in a soak',
+      'Nodes that a soak leaves out',
     ]))
 })

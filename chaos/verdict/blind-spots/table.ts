@@ -4,7 +4,7 @@
 //
 // docs/reference/known-limits.md has a section for each row, and table.test.ts keeps the two in step.
 
-import type { BlindSpot, Finding, FindingId } from '../../../api/results/verdict.ts'
+import type { BlindSpot, Finding } from '../../../api/results/verdict.ts'
 import type { RunHistory } from '../../history/history.ts'
 import type { RouteRecord } from '../../journal/record.ts'
 import * as blocks from './blocks.ts'
@@ -22,7 +22,7 @@ interface BlindSpotRule {
    * The findings whose pass the blind spot weakens. The verdict names it only if one of them has passed. With an empty
    * list, the verdict names it whenever it applies.
    */
-  readonly weakens: readonly FindingId[]
+  readonly weakens: readonly Finding['id'][]
   /**
    * Returns one sentence if the record shows that the limit applies to the run, and otherwise undefined. It must be
    * pure.
@@ -35,6 +35,7 @@ export const blindSpotRules: readonly BlindSpotRule[] = [
   { title: 'Halt under a long delay', weakens: ['halt'], find: halts.findHaltUnderDelay },
   { title: 'Validators without a node', weakens: ['halt'], find: halts.findHaltWithUnknownValidators },
   { title: 'Slow turns after a new set', weakens: ['halt'], find: halts.findChangedRotation },
+  { title: 'Gaps in a large soak', weakens: ['continuity'], find: halts.findUnwatchedGap },
   { title: 'Unseen validator sets', weakens: ['validators'], find: blocks.findUnseenSets },
   { title: 'One validator with the quorum', weakens: ['validators'], find: blocks.findSoleQuorum },
   { title: 'Lagging block times', weakens: ['fork'], find: blocks.findLaggingBlockTimes },
@@ -47,6 +48,7 @@ export const blindSpotRules: readonly BlindSpotRule[] = [
   { title: 'Writes that a power loss keeps', weakens: ['durability'], find: faults.findPowerLoss },
   { title: 'Files of a disk fault', weakens: ['effect'], find: faults.findDiskFault },
   { title: 'Slow link after a start', weakens: ['effect'], find: faults.findStartUnderSlowLink },
+  { title: 'Clients out of reach', weakens: ['crash'], find: faults.findClientsOutOfReach },
   { title: 'Excused errors', weakens: ['reads', 'lookups', 'transactions'], find: requests.findExcusedErrors },
   { title: 'Errors at past heights', weakens: ['reads'], find: requests.findErrorsAtPastHeights },
   { title: 'Refusals for the fee', weakens: ['transactions'], find: requests.findRefusalsForFee },
@@ -57,6 +59,7 @@ export const blindSpotRules: readonly BlindSpotRule[] = [
   { title: 'Sampled transactions', weakens: ['transactions', 'lookups'], find: transactions.findSampling },
   { title: 'Losses to a full mempool', weakens: ['transactions'], find: transactions.findLossesToFullMempool },
   { title: 'Excused failures in blocks', weakens: ['results'], find: transactions.findExcusedFailures },
+  { title: 'Bugs that all nodes share', weakens: ['state', 'results'], find: transactions.findUnmodelledResults },
   { title: 'Hidden fees', weakens: ['results', 'reads'], find: transactions.findHiddenFees },
   { title: 'Load between runs', weakens: ['results'], find: transactions.findStandingLoad },
   { title: 'Bridge without totals', weakens: [], find: transactions.findVanishedTransfer },
@@ -74,7 +77,7 @@ export function findBlindSpots(
   findings: readonly Finding[],
   routes: readonly RouteRecord[],
 ): BlindSpot[] {
-  const hasPassed = (id: FindingId): boolean => findings.some(finding => finding.id === id && finding.passed)
+  const hasPassed = (id: Finding['id']): boolean => findings.some(finding => finding.id === id && finding.passed)
   return blindSpotRules.flatMap(({ title, weakens, find }) => {
     const text = weakens.length === 0 || weakens.some(hasPassed) ? find(history, routes) : undefined
     const id = blindSpotId(title)

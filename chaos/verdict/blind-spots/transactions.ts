@@ -47,6 +47,12 @@ export function findExcusedFailures(history: RunHistory): string | undefined {
   return `${plural(excused.length, 'transaction')} failed for lack of gas or without using a nonce, which passes even for a valid one`
 }
 
+/** Finds generated transactions that a block has executed. Trellis has no model of what they should do. */
+export function findUnmodelledResults({ record: { draftResults = [] } }: RunHistory): string | undefined {
+  if (!draftResults.some(({ result }) => result === 'succeeded' || result === 'failed')) return undefined
+  return 'Trellis has no model of what a generated transaction should do, so a wrong result passes if all nodes agree on it'
+}
+
 /** Finds a chain that may charge more, or deliver less, than was signed. */
 export function findHiddenFees({ record }: RunHistory): string | undefined {
   if (record.testnet.receiptsShowFees !== false) return undefined
