@@ -14,10 +14,10 @@ import {
 import { encodeBodyForImport } from '../../chain/ssz.ts'
 import { Offers } from '../../gossip/offers.ts'
 import type { PeerId, StackEvents, StackView } from '../../port/stack.ts'
-import { fetchDeploys } from './block-fetch.ts'
 import type { PeerLinks } from './peer-links.ts'
 import { gossipService, type NodeMessage } from './protocol/services.ts'
 import { newsOptions, type Relays } from './relays.ts'
+import { fetchDeploys } from './sync/block-fetch.ts'
 
 const FETCH_MS = 5_000
 /** A reorg returns deploys to the pool, which publishes them again. They are announced again only after this time. */

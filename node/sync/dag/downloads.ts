@@ -1,6 +1,6 @@
 // A pure state machine that schedules the download of blocks whose headers ("summaries") connect to our DAG. It fetches
 // them in parallel from the peers that have them, and gives them to the chain parents first. An *item* is one scheduled
-// block, and its *sources* are the peers that have it. stacks/kademlia/downloader.ts runs the machine. A failure
+// block, and its *sources* are the peers that have it. stacks/kademlia/sync/downloader.ts runs the machine. A failure
 // affects one item only. A failed source is retried later, and others are tried in the meantime. An item without
 // sources is dropped with its descendants, and the next announcement may schedule it again. Source: ScheduleDownload
 // and Downloader in CasperLabs' specification, "Syncing the DAG".

@@ -13,7 +13,7 @@ import type { BlockSummary } from './summary.ts'
 export const REQUEST_DEPTH = 100
 /**
  * The most summaries in one pass. A longer gap is synced from the other end, in height ranges
- * (stacks/kademlia/range-sync.ts).
+ * (stacks/kademlia/sync/range-sync.ts).
  */
 export const MAX_SUMMARIES = 4_096
 /** The most missing parents that one request names. */

@@ -1,19 +1,19 @@
 // Keeps the node's DAG in sync with its peers: requests the tips of every new peer, and of a random one every few
 // seconds, which finds the blocks that gossip missed. Source: CasperLabs' specification, "Syncing the DAG".
 // To *pull* is to request a peer's tips and fetch what is missing below them. A *claim* is the head in a peer's status.
-import { type Rng, sample } from '../../../foundation/math/random.ts'
-import type { Checkpoint, Hash } from '../../chain/index.ts'
-import type { PeerId, StackEvents, SyncProgress } from '../../port/stack.ts'
+import { type Rng, sample } from '../../../../foundation/math/random.ts'
+import type { Checkpoint, Hash } from '../../../chain/index.ts'
+import type { PeerId, StackEvents, SyncProgress } from '../../../port/stack.ts'
+import type { PeerLink, PeerLinks } from '../peer-links.ts'
+import type { NodeMessage } from '../protocol/services.ts'
+import { CallFailed } from '../rpc/call-failed.ts'
 import { Announcements } from './announcements.ts'
 import type { BlockFetch } from './block-fetch.ts'
 import { Connector } from './connect.ts'
 import { DagClient, reportFailure } from './dag-client.ts'
 import type { Downloader } from './downloader.ts'
 import type { FreshView } from './fresh-blocks.ts'
-import type { PeerLink, PeerLinks } from './peer-links.ts'
-import type { NodeMessage } from './protocol/services.ts'
 import { MIN_RANGE_SYNC_GAP, RangeSync } from './range-sync.ts'
-import { CallFailed } from './rpc/call-failed.ts'
 import type { HeaderSummary } from './summaries.ts'
 
 const PULL_INTERVAL_MS = 5_000

@@ -1,16 +1,16 @@
 // Syncs a long gap in ranges of heights, from the last final block up. The usual search backwards from a peer's tip
 // (SyncDAG, connect.ts) would have to keep the headers of the whole gap in memory. A range is not downloaded if other
 // peers answer and none of them has its last block.
-import { pause } from '../../../foundation/async/pause.ts'
-import { type Rng, sample } from '../../../foundation/math/random.ts'
-import type { Hash } from '../../chain/index.ts'
-import type { PeerId, StackEvents } from '../../port/stack.ts'
+import { pause } from '../../../../foundation/async/pause.ts'
+import { type Rng, sample } from '../../../../foundation/math/random.ts'
+import type { Hash } from '../../../chain/index.ts'
+import type { PeerId, StackEvents } from '../../../port/stack.ts'
+import type { PeerLink, PeerLinks } from '../peer-links.ts'
+import { CallFailed } from '../rpc/call-failed.ts'
 import type { Connector } from './connect.ts'
 import { type DagClient, reportFailure } from './dag-client.ts'
 import type { Downloader } from './downloader.ts'
 import type { FreshView } from './fresh-blocks.ts'
-import type { PeerLink, PeerLinks } from './peer-links.ts'
-import { CallFailed } from './rpc/call-failed.ts'
 import type { HeaderSummary } from './summaries.ts'
 
 /** A tip this many blocks above our head is reached by ranges. */

@@ -1,8 +1,8 @@
 // Block summaries, which are signed headers in this network.
-import { blockHash, DecodeError, decodeHeader, type SignedHeader, toHex } from '../../chain/index.ts'
-import type { BlockSummary } from '../../sync/dag/summary.ts'
-import type { BlockSummaryMessage } from './protocol/services.ts'
-import { CallFailed } from './rpc/call-failed.ts'
+import { blockHash, DecodeError, decodeHeader, type SignedHeader, toHex } from '../../../chain/index.ts'
+import type { BlockSummary } from '../../../sync/dag/summary.ts'
+import type { BlockSummaryMessage } from '../protocol/services.ts'
+import { CallFailed } from '../rpc/call-failed.ts'
 
 export interface HeaderSummary extends BlockSummary {
   readonly header: SignedHeader

@@ -1,12 +1,12 @@
 // Requests block summaries, which are signed headers, from a peer: its tips, the ancestors of a block, or a range of
 // heights. dag-server.ts answers.
 import { status } from '@grpc/grpc-js'
-import type { Hash } from '../../chain/index.ts'
-import type { PeerId, StackEvents } from '../../port/stack.ts'
-import type { AncestorRequest } from '../../sync/dag/ancestors.ts'
-import type { PeerLink } from './peer-links.ts'
-import { type BlockSummaryMessage, gossipService, type NodeMessage } from './protocol/services.ts'
-import { CallFailed } from './rpc/call-failed.ts'
+import type { Hash } from '../../../chain/index.ts'
+import type { PeerId, StackEvents } from '../../../port/stack.ts'
+import type { AncestorRequest } from '../../../sync/dag/ancestors.ts'
+import type { PeerLink } from '../peer-links.ts'
+import { type BlockSummaryMessage, gossipService, type NodeMessage } from '../protocol/services.ts'
+import { CallFailed } from '../rpc/call-failed.ts'
 import { type HeaderSummary, MAX_SUMMARY_BYTES, readSummary } from './summaries.ts'
 
 const CALL_MS = 10_000

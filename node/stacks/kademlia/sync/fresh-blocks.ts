@@ -1,8 +1,8 @@
 // Adds blocks that are still being executed to the view of the node's chain. They are relayed once they have passed the
 // checks of gossip, and peers then fetch them and build on them immediately.
-import { dropOldest } from '../../../foundation/bounded-map.ts'
-import { type Hash, headerOfBlock, type SignedHeader } from '../../chain/index.ts'
-import type { StackView } from '../../port/stack.ts'
+import { dropOldest } from '../../../../foundation/bounded-map.ts'
+import { type Hash, headerOfBlock, type SignedHeader } from '../../../chain/index.ts'
+import type { StackView } from '../../../port/stack.ts'
 
 /**
  * The limit is far more than the blocks that are executed at one time. Older blocks are in the chain, or were refused.

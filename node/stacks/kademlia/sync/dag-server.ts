@@ -1,7 +1,7 @@
 // Serves what peers need to sync: block summaries (signed headers), blocks and deploys (transactions). A node that
 // started from a snapshot has only the blocks above a height, which is its *base*.
 import { status } from '@grpc/grpc-js'
-import { dropOldest } from '../../../foundation/bounded-map.ts'
+import { dropOldest } from '../../../../foundation/bounded-map.ts'
 import {
   decodeBlock,
   encodeHeader,
@@ -13,13 +13,13 @@ import {
   type SignedTransaction,
   toHex,
   transactionId,
-} from '../../chain/index.ts'
-import type { StackView } from '../../port/stack.ts'
-import { streamAncestorBlockSummaries } from '../../sync/dag/ancestors.ts'
-import { MAX_TARGETS, REQUEST_DEPTH } from '../../sync/dag/sync-dag.ts'
-import { chunksOf } from './chunks.ts'
-import { type BlockSummaryMessage, blockWithoutDeploys, type Chunk, type ChunkOptions } from './protocol/services.ts'
-import { CallRefused } from './rpc/call-refused.ts'
+} from '../../../chain/index.ts'
+import type { StackView } from '../../../port/stack.ts'
+import { streamAncestorBlockSummaries } from '../../../sync/dag/ancestors.ts'
+import { MAX_TARGETS, REQUEST_DEPTH } from '../../../sync/dag/sync-dag.ts'
+import { chunksOf } from '../chunks.ts'
+import { type BlockSummaryMessage, blockWithoutDeploys, type Chunk, type ChunkOptions } from '../protocol/services.ts'
+import { CallRefused } from '../rpc/call-refused.ts'
 import { type HeaderSummary, headerSummaryOf } from './summaries.ts'
 
 /** The most heights in one range. */

@@ -1,10 +1,10 @@
 import { status } from '@grpc/grpc-js'
 import { expect, test } from 'vitest'
-import { hashNetwork, nextBlock } from '../../../test/fixtures/node/chain.ts'
-import { emptyView } from '../../../test/fixtures/node/stacks.ts'
-import { Chain } from '../../chain/index.ts'
+import { hashNetwork, nextBlock } from '../../../../test/fixtures/node/chain.ts'
+import { emptyView } from '../../../../test/fixtures/node/stacks.ts'
+import { Chain } from '../../../chain/index.ts'
+import type { ChunkOptions } from '../protocol/services.ts'
 import { DagServer } from './dag-server.ts'
-import type { ChunkOptions } from './protocol/services.ts'
 
 test('a node that started from a snapshot offers no block up to its base, and refuses without seeming to lie', async () => {
   const { genesis, validators } = hashNetwork(1, 1)

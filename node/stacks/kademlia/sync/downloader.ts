@@ -3,17 +3,17 @@
 // *Deploys* are transactions.
 
 import { status } from '@grpc/grpc-js'
-import { dropOldest } from '../../../foundation/bounded-map.ts'
-import type { Rng } from '../../../foundation/math/random.ts'
-import { required } from '../../../foundation/required.ts'
-import type { Hash } from '../../chain/index.ts'
-import type { PeerId, StackEvents, ValidationResult } from '../../port/stack.ts'
-import { type DownloadEffect, type DownloadEvent, Downloads, type Judgement } from '../../sync/dag/downloads.ts'
-import type { BlockSummary } from '../../sync/dag/summary.ts'
+import { dropOldest } from '../../../../foundation/bounded-map.ts'
+import type { Rng } from '../../../../foundation/math/random.ts'
+import { required } from '../../../../foundation/required.ts'
+import type { Hash } from '../../../chain/index.ts'
+import type { PeerId, StackEvents, ValidationResult } from '../../../port/stack.ts'
+import { type DownloadEffect, type DownloadEvent, Downloads, type Judgement } from '../../../sync/dag/downloads.ts'
+import type { BlockSummary } from '../../../sync/dag/summary.ts'
+import type { PeerLinks } from '../peer-links.ts'
+import { CallFailed } from '../rpc/call-failed.ts'
 import type { BlockFetch } from './block-fetch.ts'
 import type { FreshView } from './fresh-blocks.ts'
-import type { PeerLinks } from './peer-links.ts'
-import { CallFailed } from './rpc/call-failed.ts'
 
 const TICK_MS = 100
 /**

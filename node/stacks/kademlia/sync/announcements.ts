@@ -1,14 +1,14 @@
 // Fetches the blocks that peers announce: each from one peer at a time, then from the next that announced it. A *pass*
 // is one attempt to fetch one block from one peer. *Range sync* is the catch-up over a long gap (range-sync.ts).
-import { type Hash, headerOfBlock } from '../../chain/index.ts'
-import { Offers } from '../../gossip/offers.ts'
-import type { PeerId, StackEvents } from '../../port/stack.ts'
+import { type Hash, headerOfBlock } from '../../../chain/index.ts'
+import { Offers } from '../../../gossip/offers.ts'
+import type { PeerId, StackEvents } from '../../../port/stack.ts'
+import type { PeerLink, PeerLinks } from '../peer-links.ts'
 import type { BlockFetch } from './block-fetch.ts'
 import type { Connector } from './connect.ts'
 import { reportFailure } from './dag-client.ts'
 import type { Downloader } from './downloader.ts'
 import type { FreshView } from './fresh-blocks.ts'
-import type { PeerLink, PeerLinks } from './peer-links.ts'
 import type { RangeSync } from './range-sync.ts'
 import { type HeaderSummary, headerSummaryOf } from './summaries.ts'
 

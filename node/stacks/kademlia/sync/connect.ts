@@ -1,14 +1,14 @@
 // Finds the missing blocks between a peer's block and the blocks that we have. It runs the SyncDAG algorithm
 // (node/sync/dag/sync-dag.ts), which requests the block's ancestors until they reach known blocks. A *summary* is a
 // block's signed header. Source: CasperLabs' specification, "Syncing the DAG".
-import type { Hash } from '../../chain/index.ts'
-import type { StackEvents } from '../../port/stack.ts'
-import { MAX_TARGETS, SyncDag, type SyncDagEffect, type SyncDagFault } from '../../sync/dag/sync-dag.ts'
-import type { SyncOffence } from '../../sync/offences.ts'
+import type { Hash } from '../../../chain/index.ts'
+import type { StackEvents } from '../../../port/stack.ts'
+import { MAX_TARGETS, SyncDag, type SyncDagEffect, type SyncDagFault } from '../../../sync/dag/sync-dag.ts'
+import type { SyncOffence } from '../../../sync/offences.ts'
+import type { PeerLink } from '../peer-links.ts'
 import type { DagClient } from './dag-client.ts'
 import type { Downloader } from './downloader.ts'
 import type { FreshView } from './fresh-blocks.ts'
-import type { PeerLink } from './peer-links.ts'
 import type { HeaderSummary } from './summaries.ts'
 
 /**

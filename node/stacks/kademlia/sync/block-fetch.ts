@@ -13,15 +13,15 @@ import {
   type SignedTransaction,
   toHex,
   transactionId,
-} from '../../chain/index.ts'
-import { decodeBlock, encodeBlockForImport, tryDecode } from '../../chain/ssz.ts'
-import type { StackView } from '../../port/stack.ts'
-import { BLOCK_OVERHEAD_BYTES } from '../limits.ts'
-import { itemsOf, MAX_CHUNK_BYTES, MAX_CHUNK_MESSAGE_BYTES, ungrouped, ZSTD } from './chunks.ts'
-import type { PeerLink } from './peer-links.ts'
-import { blockWithoutDeploys, gossipService, type NodeMessage } from './protocol/services.ts'
-import { CallFailed } from './rpc/call-failed.ts'
-import type { CallOptions } from './rpc/channel.ts'
+} from '../../../chain/index.ts'
+import { decodeBlock, encodeBlockForImport, tryDecode } from '../../../chain/ssz.ts'
+import type { StackView } from '../../../port/stack.ts'
+import { BLOCK_OVERHEAD_BYTES } from '../../limits.ts'
+import { itemsOf, MAX_CHUNK_BYTES, MAX_CHUNK_MESSAGE_BYTES, ungrouped, ZSTD } from '../chunks.ts'
+import type { PeerLink } from '../peer-links.ts'
+import { blockWithoutDeploys, gossipService, type NodeMessage } from '../protocol/services.ts'
+import { CallFailed } from '../rpc/call-failed.ts'
+import type { CallOptions } from '../rpc/channel.ts'
 
 /** The timeout is enough for a whole block over a slow link. */
 const FETCH_MS = 20_000
