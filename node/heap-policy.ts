@@ -15,7 +15,8 @@ const BURST_MS = 2_000
  */
 const TRANSACTION_MS = 1
 /**
- * After this time, waiting for the CPU counts as work. Before it, the nodes of a testnet wait for each other's start.
+ * Once the process is this old, all the time in which its event loop is active counts as work, even if it only waits
+ * for a CPU. That time is ignored earlier, because the nodes of a testnet start together and compete for the CPUs.
  */
 const STARTED_AFTER_MS = 15_000
 
@@ -46,7 +47,7 @@ const builtInModules = [
   'zlib',
 ]
 
-export interface NodeWorkload {
+export interface HeapLoad {
   readonly state: keyof typeof settings
   /**
    * The sum of the working time above `CALM_MS` per tick, from 0 to `BURST_MS`. The state changes only at these ends.
@@ -54,20 +55,21 @@ export interface NodeWorkload {
   readonly excessMs: number
 }
 
-/** Returns the workload after a tick in which the process worked for `workMs`. */
-export function nextWorkload(last: NodeWorkload, workMs: number): NodeWorkload {
+/** Returns the load after a tick in which the process worked for `workMs`. */
+export function nextLoad(last: HeapLoad, workMs: number): HeapLoad {
   const excessMs = last.excessMs + workMs - CALM_MS
   if (excessMs >= BURST_MS) return { state: 'busy', excessMs: BURST_MS }
   return excessMs <= 0 ? { state: 'calm', excessMs: 0 } : { ...last, excessMs }
 }
 
 /**
- * Starts the policy, and returns a function that counts imported transactions. Best called before other code is loaded,
- * which would grow the heap. V8 ignores a growth factor of 1 on the command line.
+ * Starts the policy, and returns a function to which the caller reports how many transactions it has imported. Call
+ * this before loading other code, because loading grows the heap. The flags of a calm node are set here, because V8
+ * ignores `--semi-space-growth-factor=1` on the command line.
  */
-export function adaptHeapToWorkload(): (transactions: number) => void {
+export function adaptHeapToLoad(): (transactions: number) => void {
   let imported = 0
-  let workload: NodeWorkload = { state: 'calm', excessMs: 0 }
+  let load: HeapLoad = { state: 'calm', excessMs: 0 }
   let usage = process.cpuUsage()
   let loop = performance.eventLoopUtilization()
   for (const name of builtInModules) process.getBuiltinModule(name)
@@ -75,10 +77,10 @@ export function adaptHeapToWorkload(): (transactions: number) => void {
   setInterval(() => {
     const { user, system } = process.cpuUsage(usage)
     const activeMs = performance.now() < STARTED_AFTER_MS ? 0 : performance.eventLoopUtilization(loop).active
-    const next = nextWorkload(workload, Math.max((user + system) / 1_000, activeMs, imported * TRANSACTION_MS))
+    const next = nextLoad(load, Math.max((user + system) / 1_000, activeMs, imported * TRANSACTION_MS))
     imported = 0
-    if (next.state !== workload.state) apply(next.state)
-    workload = next
+    if (next.state !== load.state) apply(next.state)
+    load = next
     usage = process.cpuUsage()
     loop = performance.eventLoopUtilization()
   }, TICK_MS).unref()
@@ -87,7 +89,7 @@ export function adaptHeapToWorkload(): (transactions: number) => void {
   }
 }
 
-function apply(state: NodeWorkload['state']): void {
+function apply(state: HeapLoad['state']): void {
   setFlagsFromString(settings[state].flags)
   Buffer.poolSize = settings[state].slabBytes
 }

@@ -2,11 +2,11 @@
 
 import { restartWithTracer } from '../runtime/host/native.ts'
 import { becomeSupervisor } from '../runtime/supervisor/become-supervisor.ts'
-import { adaptHeapToWorkload } from './heap-policy.ts'
+import { adaptHeapToLoad } from './heap-policy.ts'
 
 becomeSupervisor()
 restartWithTracer('beside')
-const countTransactions = adaptHeapToWorkload()
+const countTransactions = adaptHeapToLoad()
 const { nodeConfigSchema, rosterSchema } = await import('../api/configs/node-config.ts')
 const { Node } = await import('./node.ts')
 const { runProcess } = await import('../runtime/run-process.ts')

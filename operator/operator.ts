@@ -103,7 +103,7 @@ export async function startOperator(options: OperatorOptions): Promise<RunningOp
       onTestnetChange(key)
       chaos?.controller.add(key)
     },
-    onDeleted: (resource, object) => testnets.memory.removed(resource, object),
+    onDeleted: (resource, object) => testnets.writeMemory.removed(resource, object),
   })
   // `testnets` reconciles one testnet. `controller` below is the work queue that calls it.
   const testnets = new TestnetController({

@@ -1,4 +1,5 @@
-// State of modules that lasts for one run. A process of the simulator does many runs.
+// Provides maps for module-level state that must last for only one run. One simulator process does many runs, so it
+// clears these maps between them.
 const maps: Map<unknown, unknown>[] = []
 
 /** Creates a map that is empty at the start of each run. Call it when the module is loaded. */

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import type { Command } from 'commander'
 import { expect, test } from 'vitest'
 import type { Find, SearchReport } from '../api/results/search.ts'
-import type { Comparison, Finding, Verdict } from '../api/results/verdict.ts'
+import type { Finding, SuiteResult, Verdict } from '../api/results/verdict.ts'
 import type { ExperimentPlan } from '../chaos/experiment/plan.ts'
 import { exitCode } from '../cli/exit-codes.ts'
 import type { CheckRow } from '../sdk/check/row.ts'
@@ -55,7 +55,7 @@ test.each(
       'figures',
       'checked',
     ),
-    'Several runs': fieldsOf<Comparison>('result', 'runs', 'combinations', 'unfit'),
+    'Several runs': fieldsOf<SuiteResult>('result', 'runs', 'combinations', 'unfit'),
     'A search': fieldsOf<SearchReport>(
       'result',
       'reason',

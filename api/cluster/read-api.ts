@@ -5,11 +5,15 @@
 //   GET /v1/namespaces/:namespace/testnets/:name/nodes     NodeView[]
 //   GET /v1/namespaces/:namespace/testnets/:name/heads     Branch[] (branch.ts)
 //   GET /v1/namespaces/:namespace/testnets/:name/nodes/:node/peers    PeerStatus[]
-//   GET /v1/namespaces/:namespace/testnets/:name/events    server-sent events; first the whole state, then changes:
-//     `testnet` TestnetView, `nodes` NodeView[] that are new or changed, `gone` names of removed nodes, `deleted`
-//     when the testnet is deleted, then the end. With `?node=miner-0,miner-1` or `?node=all`, 64 at most, also `node` NodeEvent
-//     with the field `node`. A comment as heartbeat every 15 s
-// Errors are {error, help}.
+//   GET /v1/namespaces/:namespace/testnets/:name/events    server-sent events
+// The event stream sends the whole state first, and then the changes:
+// - `testnet` carries the TestnetView.
+// - `nodes` carries a NodeView for each node that is new or has changed.
+// - `gone` carries the names of removed nodes.
+// - `deleted` says that the testnet was deleted, and ends the stream.
+// - `node` carries a NodeEvent with the extra field `node`. It is sent only for the nodes that the request names with
+//   `?node=miner-0,miner-1` or `?node=all`, which may be at most 64.
+// The stream also sends a comment every 15 s as a heartbeat. An error response has the body {error, help}.
 import type { NodeStatus } from '../observing/observation.ts'
 import type { TestnetStatus } from './status.ts'
 

@@ -353,8 +353,8 @@ export interface Verdict {
   readonly soak?: SoakSummary | undefined
 }
 
-/** The runs of a matrix or of a folder, for comparison. */
-export interface Comparison {
+/** The result of a suite, which is a command with several runs, such as those of a matrix or of a folder. */
+export interface SuiteResult {
   readonly experiment: string
   readonly testnet: string
   /** The worst of the runs; inconclusive when all passed and some combinations were not run. */

@@ -5,8 +5,11 @@
 const PARTS = 10_000_000_000
 const partsOf = (share: number): number => Math.round(share * PARTS)
 
-/** Returns the smallest number that is at least this share of `count`. The share is from 0 to 1. */
+/** Returns `count * share`, rounded up to a whole number. The share is from 0 to 1. */
 export const shareOf = (count: number, share: number): number => Math.ceil((count * partsOf(share)) / PARTS)
 
-/** Returns the largest count of which `part` is at least this share. The share is above 0 and at most 1. */
+/**
+ * Returns `part / share`, rounded down. That is the largest count of which `part` makes up at least this share. The
+ * share is above 0 and at most 1.
+ */
 export const wholeOf = (part: number, share: number): number => Math.floor((part * PARTS) / partsOf(share))

@@ -41,7 +41,10 @@ export function checkFaults({ spec }: ChaosExperiment): RuleViolation[] {
   return violations
 }
 
-/** Returns the rules that the fault has exactly one action, that this is valid, and that it ends if it must. */
+/**
+ * Returns the rules for the fault's action, such as `kill`. A fault needs exactly one action, with valid fields. It
+ * also needs a duration, unless its kind may last until the end of the run.
+ */
 function actionRules(fault: FaultSpec): FaultRule[] {
   const [type, second] = typesIn(fault)
   if (!type) return [[true, '', `does not say what \`${fault.name}\` does`, `add one of ${faultKinds.join(', ')}`]]

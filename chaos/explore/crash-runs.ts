@@ -41,6 +41,11 @@ interface CrashForm {
 const pointAt = (points: readonly CrashPoint[], index: number): CrashPoint =>
   required(points[index], 'crash point', index)
 
+const briefCrash = (point: CrashPoint, mayLosePower: boolean, number: number) => ({
+  ...crashFor(point, mayLosePower, number),
+  duration: BRIEFLY_DOWN,
+})
+
 /**
  * Makes each fault wait for the end of the fault before, and then for its crash point. A point with `during: run`
  * counts only once the node has a new block.
@@ -78,7 +83,7 @@ const during = (situation: StageSituation, count: number, silence?: Silence): Cr
             duration: tenthsText(choose.blocks(silence.lasts)),
             ...silence.action(),
           }
-        : { ...crashFor(point, mayLosePower, number), duration: BRIEFLY_DOWN }
+        : briefCrash(point, mayLosePower, number)
     const when = atEffect(situation.effect, group, choose)
     const select = { names: [choose.chance.pick(group)] }
     const opening = when && { ...shortFault(pointAt(points, 0), points.length + 1), when, select }
@@ -106,8 +111,7 @@ const alone: CrashForm = {
  */
 const together: CrashForm = {
   takes: [1, 'commits'],
-  draw: terms =>
-    atPoints(terms, [{ ...crashFor(pointAt(terms.points, 0), terms.mayLosePower, 1), duration: BRIEFLY_DOWN }]),
+  draw: terms => atPoints(terms, [briefCrash(pointAt(terms.points, 0), terms.mayLosePower, 1)]),
 }
 
 /**

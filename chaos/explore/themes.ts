@@ -32,7 +32,7 @@ export interface Theme {
   /**
    * True if the stages change the testnet for good, so that each is drawn for the testnet that those before it leave.
    */
-  readonly isStory?: boolean
+  readonly isSequential?: boolean
 }
 
 export interface ThemeTerms {

@@ -124,9 +124,9 @@ export const attackFault: FaultType<typeof schema, AttackAction> = {
       'write `select: { roles: [validator], count: 1 }`',
     ],
   ],
-  act: ({ fault, targets }, { net, target, id, report: addEvidence, hold, leased }) => {
+  act: ({ fault, targets }, { net, target, id, report: addEvidence, keepInForce, leased }) => {
     const { strategy, tactic, requestsPerSecond } = fault.action
-    return hold(
+    return keepInForce(
       leased<AttackOrder, never>({
         targets: target.testnet.attackers ?? [],
         item: (_, endsAt) => ({ id, strategy, tactic, requestsPerSecond, victims: [...targets], endsAt }),

@@ -136,7 +136,7 @@ export interface FaultRun {
   /** Aborts when the fault must end early. */
   readonly signal: AbortSignal
   /** Injects the fault, keeps it for its duration, and lifts it. */
-  hold(actuator: FaultActuator, options?: HoldOptions): Promise<void>
+  keepInForce(actuator: FaultActuator, options?: KeepInForceOptions): Promise<void>
   /** Returns an actuator for something that a store holds for each node, and that expires when the runner is gone. */
   leased<Item extends Leased, Status>(terms: LeaseTerms<Item, Status>): FaultActuator
   /**
@@ -157,7 +157,7 @@ export interface FaultRun {
   maintaining(maintenance: Maintenance): Omit<FaultActuator, 'targets'>
 }
 
-export interface HoldOptions {
+export interface KeepInForceOptions {
   /** Replaces the signal of the run. */
   readonly signal?: AbortSignal
   /** Does what the fault needs before it is injected and after it is lifted, and calls `work` in between. */

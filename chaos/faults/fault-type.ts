@@ -20,7 +20,8 @@ import type { FaultEffect } from './effect.ts'
 import type { FaultRun, LiveTestnet } from './fault-run.ts'
 
 /**
- * `Schema` describes the field that the user writes, and `Action` its values, whose `kind` is the name of that field.
+ * The module of one kind of fault. `Schema` describes the field that the user writes, such as `kill`. `Action` is what
+ * `resolve` makes of that field, and its `kind` is the field's name.
  */
 export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = ActionValues> {
   /** This text describes the field in the reference. */
@@ -41,8 +42,8 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
   }
 
   /**
-   * Present if the fault can hit a single process of a node, and says what it does to it. one-process.ts then replaces
-   * most of this module.
+   * This is present if the fault can hit a single process of a node, and says what it does to that process. When a
+   * fault names a process, process/one-process.ts replaces most of this module.
    */
   readonly onOneProcess?: ProcessFault['does']
 
@@ -79,12 +80,15 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
   whyNotOnChain?(fault: CompiledFault<Action>, testnet: TestnetFacts, all: readonly CompiledFault[]): string | undefined
   /** Returns warnings for the plan, each with what to change. */
   warnings?(fault: CompiledFault<Action>, outlook: FaultOutlook): (string | false)[]
-  /** Names the accounts from which it spends. */
+  /** Returns a text that names the user's accounts from which the fault spends. The plan and the verdict show it. */
   payers?(action: Action, testnet: TestnetFacts): string | undefined
   /** Returns its fields with the absolute paths of the user's programs that they name. */
   withPrograms?(fields: z.infer<Schema>, find: ProgramFinder): z.infer<Schema>
 
-  /** Present if the fault waits for something of its own after its `when`. */
+  /**
+   * This is present if the fault has its own condition to wait for after its `when`, as an upgrade waits for the halt.
+   * The fields of `adds` override those of the fault's `when`.
+   */
   readonly trigger?: {
     readonly adds: Partial<Trigger>
     /** Resolves with the reason if the fault cannot begin, and never rejects. */
@@ -101,8 +105,8 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
    */
   act(fault: CompiledFault<Action>, run: FaultRun): Promise<void>
   /**
-   * Ends anything without a lease that an earlier run may have left. The runner calls it before every run, even one
-   * without this fault.
+   * Undoes what an earlier run may have left behind and what does not expire by itself, such as running twins. The
+   * runner calls it before every run, even one without this fault.
    */
   cleanUp?(net: LiveTestnet): Promise<void>
   /** Returns what the record shows of its effect. No run passes without that proof. */
@@ -120,7 +124,10 @@ export interface FaultType<Schema extends z.ZodType = z.ZodType, Action = Action
 interface FaultSearch<Action> {
   /** These are the ways in which a search draws the fault. A fault without variants is never drawn. */
   readonly variants?: readonly Variant[]
-  /** Returns why a chain need not survive the fault together with the other faults of its stage. */
+  /**
+   * Returns the reason if even a correct chain may fail under this fault combined with `others`, which are the other
+   * faults of its stage.
+   */
   whyNotSurvived?(
     fault: CompiledFault<Action>,
     others: readonly CompiledFault[],
@@ -159,7 +166,8 @@ type FaultPage = {
   /** These are the few facts that a user of the fault must know. */
   readonly notes: readonly string[]
   /**
-   * These values of the fault's field work at different sites, and each has a label. Default: the value in the example.
+   * If the sites where the fault works depend on the value of its field, this maps a label to each value that the page
+   * lists. By default the page uses the value in the example.
    */
   readonly forms?: Readonly<Record<string, object>>
   readonly onlyOn?: 'built-in node' | 'clients' | 'several testnets'

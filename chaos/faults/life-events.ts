@@ -9,7 +9,7 @@ import { JAIL_TIME, SIGNING_WINDOW } from '../../api/testnet/calendar.ts'
 import { isProducer } from '../../api/testnet/roles.ts'
 import { shuffled } from '../../foundation/math/random.ts'
 import { median } from '../../foundation/math/statistics.ts'
-import { longestNearMs, nearPeriods, nearWindows } from '../model/calendar/near-entries.ts'
+import { longestEntryMs, nearPeriods, nearWindows } from '../model/calendar/near-entries.ts'
 import { usualWaitMs } from '../model/run-length.ts'
 import type { RunNode, TestnetFacts } from '../model/testnet-facts.ts'
 import type { TriggerEvent } from '../model/values.ts'
@@ -82,7 +82,7 @@ function changeOf(
   { testnet }: FaultChoices['space'],
   weight?: number,
 ): EventStep {
-  const within = tenthsText(usualWaitMs(testnet) + CHANGE_PERIODS * longestNearMs(testnet))
+  const within = tenthsText(usualWaitMs(testnet) + CHANGE_PERIODS * longestEntryMs(testnet))
   return {
     kind: change,
     action: { validator: { change, ...(weight && { weight }), within } },
@@ -143,10 +143,10 @@ const jail: LifeEvent = {
     const spare = choose.unneeded()
     const node = freeValidators(choose, taken, 'unjail').find(({ name }) => spare.includes(name))
     const { testnet } = choose.space
-    const windowMs = longestNearMs(testnet, [...nearPeriods(testnet), ...nearWindows(testnet)])
+    const windowMs = longestEntryMs(testnet, [...nearPeriods(testnet), ...nearWindows(testnet)])
     const needed = testnet.calendar?.filter(({ name }) => name === SIGNING_WINDOW || name === JAIL_TIME) ?? []
     // A run cannot have the event if the chain's signing window or its time in jail is too long to wait for.
-    if (!node || windowMs === 0 || longestNearMs(testnet, needed) > windowMs) return []
+    if (!node || windowMs === 0 || longestEntryMs(testnet, needed) > windowMs) return []
     const durationMs = windowMs + choose.blocks(PAST_WINDOW_BLOCKS)
     return [
       { kind: 'kill', action: { kill: {} }, nodes: [node.name], durationMs },

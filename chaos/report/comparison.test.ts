@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { ComparedRun, Comparison, Result } from '../../api/results/verdict.ts'
+import type { ComparedRun, Result, SuiteResult } from '../../api/results/verdict.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { judge } from '../verdict/judge.ts'
 import { compare, comparisonTable, shortNames } from './comparison.ts'
@@ -79,7 +79,7 @@ test('the text has a reason below each run that did not pass, and keeps to the w
 })
 
 test('the page has the table and the findings of every run, and no external resources or scripts', () => {
-  const strange: Comparison = { ...all, runs: [{ ...all.runs[0]!, values: { 'heal.samples': '<script>"&' } }] }
+  const strange: SuiteResult = { ...all, runs: [{ ...all.runs[0]!, values: { 'heal.samples': '<script>"&' } }] }
   const html = comparisonHtml(all) + comparisonHtml(strange)
   expect(html).not.toMatch(/https?:|\ssrc=|\shref=|\sstyle=|\son\w+=|@import|url\((?!#)|<script/)
   expect(html).toContain(`default-src 'none'`)
@@ -102,7 +102,7 @@ test('JUnit has a suite for each run, and its values', () => {
 })
 
 test.each([
-  ['the terminal', (comparison: Comparison) => comparisonText(comparison, { color: false })],
+  ['the terminal', (suiteResult: SuiteResult) => comparisonText(suiteResult, { color: false })],
   ['Markdown', comparisonMarkdown],
   ['HTML', comparisonHtml],
   ['JUnit', comparisonJunit],

@@ -1,7 +1,7 @@
 // Compares the runs of a suite, and words the table that every report of a suite shows. A suite runs several
 // experiments, or one experiment with several combinations of values.
 
-import { type ComparedRun, type Comparison, type PhaseFigures, type Result, worst } from '../../api/results/verdict.ts'
+import { type ComparedRun, type PhaseFigures, type Result, type SuiteResult, worst } from '../../api/results/verdict.ts'
 import { percentText, plural, span } from '../../foundation/text/format.ts'
 import { fidelityLines } from './fidelity.ts'
 import { figureOf, resultWords } from './outcome.ts'
@@ -10,13 +10,13 @@ import { figureOf, resultWords } from './outcome.ts'
  * Returns the runs with the worst of their results. If there are fewer runs than `suite.combinations`, the suite
  * cannot pass.
  */
-export function compare(suite: Omit<Comparison, 'result' | 'runs'>, runs: readonly ComparedRun[]): Comparison {
+export function compare(suite: Omit<SuiteResult, 'result' | 'runs'>, runs: readonly ComparedRun[]): SuiteResult {
   const incomplete: Result[] = runs.length < suite.combinations ? ['inconclusive'] : []
   return { ...suite, result: worst(...incomplete, ...runs.map(({ verdict }) => verdict.result)), runs }
 }
 
 /** Returns a text such as `3 of 6 runs passed, 1 failed, 2 not run`. */
-export function tallyText({ combinations, runs, unfit = [], passedBefore = [], shard }: Comparison): string {
+export function tallyText({ combinations, runs, unfit = [], passedBefore = [], shard }: SuiteResult): string {
   if (combinations === 0 && passedBefore.length > 0)
     return `nothing to run again, because ${plural(passedBefore.length, 'run')} passed before`
   if (combinations === 0 && shard)
@@ -53,7 +53,7 @@ export const UNFIT_TITLE = 'Experiments that did not fit'
 export const COMPARISON_NOTE = 'Reorg depth and lag in blocks; block rate and lag during the faults.'
 
 /** Returns a head row, and for each run a row with its number, its values, its result and its figures. */
-export function comparisonTable({ runs }: Comparison): string[][] {
+export function comparisonTable({ runs }: SuiteResult): string[][] {
   const fields = [...new Set(runs.flatMap(({ values }) => Object.keys(values)))]
   return [
     ['run', ...shortNames(fields), 'result', 'healed', 'reorg', 'block rate', 'lag'],
@@ -104,7 +104,7 @@ export function valuesText(values: ComparedRun['values']): string {
  * Returns a line if any run was simulated, so that nobody takes its times for measurements. Otherwise it returns
  * no line.
  */
-export const fidelityNote = ({ runs }: Comparison): string[] =>
+export const fidelityNote = ({ runs }: SuiteResult): string[] =>
   runs.some(({ verdict }) => verdict.simulation) ? [fidelityLines.simulated] : []
 
 /** Returns `halves`, or `halves, duration 10s`: the experiment of a folder by its name alone, and the other values. */

@@ -4,7 +4,7 @@ import { isOlder } from '../../foundation/text/versions.ts'
 import { documentWith, fieldAt, type PeriodContext, type PeriodSpec } from '../spec/periods.ts'
 import { settingIn } from '../spec/setting-in.ts'
 import type { ApiSpec, ProtocolSpec, WithPromises } from '../spec/types.ts'
-/** The built-in application `e2e` takes a snapshot every this many blocks, and has no setting for that. */
+/** The built-in application `e2e` takes its snapshots at this interval of blocks, and has no setting for that. */
 export const E2E_SNAPSHOT_INTERVAL = 100
 const FIRST_WITH_E2E = 'v0.34.14'
 /**

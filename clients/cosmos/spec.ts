@@ -153,7 +153,7 @@ function numberIn(client: unknown, option: string): number | undefined {
 const snapshotIntervalIn = (client: unknown): number | undefined =>
   settingIn(client, 'pruning') === 'everything' ? 0 : numberIn(client, 'snapshot-interval')
 
-/** The SDK prunes at most every this many blocks, which is also the interval of `pruning: everything`. */
+/** This is the shortest pruning interval that the SDK allows, in blocks. `pruning: everything` uses it. */
 const LEAST_PRUNING_INTERVAL = 10
 
 function pruningIntervalIn(client: unknown): number | undefined {

@@ -40,7 +40,8 @@ interface Receipt {
 type Send = (method: string, params: unknown[]) => Promise<unknown>
 
 /**
- * These methods read the state at a block, which is their last parameter. Each function returns the name of the answer.
+ * These RPC methods read the state at the block that their last parameter names. Each maps to a function that returns
+ * the name under which the answers of the nodes are compared.
  */
 const stateNames: Readonly<Record<string, (params: unknown[]) => string>> = {
   eth_getBalance: ([address]) => `the balance of ${address}`,
@@ -152,8 +153,8 @@ export function ethereumAnswers(target: ApiTarget): ApiSurvey {
 function partsOfBlock(asked: unknown, block: Block, headHeight: number, isFull: boolean): ComparedPart[] {
   const height = heightIn(asked) ?? Number(block.number)
   const hash = isHash(asked) ? asked : block.hash
-  // The head and the genesis are not compared. A client may show its newest block before it has the body, and the chain
-  // has not made the genesis.
+  // The head is not compared, because a client may show its newest block before it has the body. The genesis is not
+  // compared either, because it comes from the configuration and not from the running chain.
   if (height >= headHeight || height === 0) return []
   const variant = isFull ? ' (full)' : ''
   const { transactions, ...whole } = block
@@ -209,7 +210,10 @@ function partsOfLogs({ address, fromBlock, blockHash }: LogFilter, logs: readonl
   }))
 }
 
-/** Returns the code of a contract creation that returns the balance of an account and the size of its code. */
+/**
+ * Returns EVM code that outputs the balance of an account and the size of its code. `eth_call` runs it as a contract
+ * creation, so no contract has to be deployed.
+ */
 const readingCode = (address: string): string => `0x73${address.slice(2)}80316000523b60205260406000f3`
 
 /** Asks about a block, some of its transactions, and the state of their senders and recipients at that block. */

@@ -127,7 +127,10 @@ export interface ChainApi {
    * does not say.
    */
   validators?(): ValidatorSet | undefined
-  /** This is present where the reader also knows validators by their addresses. */
+  /**
+   * Returns the key by which Trellis knows a validator. It is present if this API can also look validators up by their
+   * addresses.
+   */
   readonly findValidator?: ValidatorFinder
   /**
    * Asks a node to which Trellis gave no keys who it is, and returns undefined if it does not say. `keyFile` is the
@@ -144,7 +147,7 @@ export interface ChainApi {
   pool(): Promise<{ readonly count: number; readonly bytes: number }>
   /** These say what to ask about blocks, and which parts of the answers to compare between nodes. */
   readonly surveys?: readonly ApiSurvey[]
-  /** Returns what the client made of the blocks of one height, which explains a disagreement. */
+  /** Returns the client's results of executing the blocks at one height. They help to explain why nodes disagree. */
   executed?(request: ExecutedRequest): Promise<readonly ExecutedBlock[]>
   /** Returns a wallet with the accounts of the runs, or with those of this node's share of `spec.load`. */
   wallet?(load?: ClientLoad): Wallet
@@ -183,8 +186,8 @@ export interface ChainApi {
    */
   crashIn?(line: string): string | undefined
   /**
-   * Returns the reason for which the client's process ended, with the field of the Testnet that corrects it, if there
-   * is one.
+   * Takes the reason why the client's process ended, and adds the field of the Testnet that would fix it, if there is
+   * one.
    */
   withAdvice?(reason: string): string
   /**

@@ -22,7 +22,8 @@ export const plain: Paint = (_tone, text) => text
 export const coloured: Paint = (tone, text) => `\u001b[${codes[tone]}m${text}\u001b[0m`
 
 /**
- * Chooses colours on a terminal or with FORCE_COLOR. NO_COLOR (no-color.org) and TERM=dumb turn them off in every case.
+ * Returns `coloured` on a terminal or if FORCE_COLOR is set, and otherwise `plain`. NO_COLOR (no-color.org) and
+ * TERM=dumb always turn colours off.
  */
 export function choosePaint(env: NodeJS.ProcessEnv, isTty: boolean): Paint {
   if (env.NO_COLOR || env.TERM === 'dumb') return plain

@@ -83,7 +83,10 @@ async function fromMachine(engine: Engine, runtime: readonly ContainerFile[], re
   return `FROM ${repo}`
 }
 
-/** Returns the released images that have the same files, and the error for when they are missing. */
+/**
+ * Returns the names of the released images that contain the toolkit's files, whether they may be pulled, and the error
+ * to throw if they are missing. `why` says why this machine's own files are not used.
+ */
 function releasedImages(engine: Engine, why: string) {
   const values = parse(readFileSync(join(packageFolder(), 'charts/trellis/values.yaml'), 'utf8'))
   const registry = engine.env.TRELLIS_REGISTRY || dirname(values.agent.image.repository)
@@ -93,7 +96,8 @@ function releasedImages(engine: Engine, why: string) {
   const problem = `Trellis needs its images ${names.join(' and ')}, because ${why}`
   const fix =
     'load those of the release or of `npm run images` with `docker load`, or set TRELLIS_REGISTRY to a registry that has them'
-  // A clone names no registry, and the same names at Docker Hub are not ours.
+  // In a clone of the repository, the chart names no registry. The images must not be pulled then, because the engine
+  // would ask Docker Hub, where those names are not ours.
   return {
     names,
     mayPull: registry !== '.',

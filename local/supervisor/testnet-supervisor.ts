@@ -99,10 +99,11 @@ export class TestnetSupervisor {
   }
 
   /**
-   * Resolves when each of the `requiredNodes` is ready or cannot run. Nodes that are restored from a failure may crash
-   * again or never become ready, so it waits for them only until their crash or the timeout.
-   * @throws LocalError `node-failed` if no node can run, or with `needsAll` as soon as one cannot. The code is
-   * `not-ready` after `timeoutMs`, and `interrupted` if the signal aborts or `stop` is called.
+   * Resolves when each of the `requiredNodes` is ready or cannot run. If the testnet was restored from a failure, its
+   * nodes may crash again or never become ready. Unless `needsAll` is set, the wait then also ends without an error
+   * when they have crashed or the time is up.
+   * @throws LocalError with the code `node-failed` if no node can run, or with `needsAll` as soon as one cannot. The
+   * code is `not-ready` after `timeoutMs`, and `interrupted` if the signal aborts or `stop` is called.
    */
   async ready(timeoutMs: number, signal: AbortSignal, needsAll = false): Promise<void> {
     const deadline = Date.now() + timeoutMs
@@ -140,7 +141,10 @@ export class TestnetSupervisor {
     return await node.act(action, options)
   }
 
-  /** Gives all nodes the earlier jumps of the time, which a new or restored one lacks. Call it before `start`. */
+  /**
+   * Sends the testnet's earlier clock jumps to all nodes, because a new or restored node does not know them. Call it
+   * before `start`.
+   */
   async bringJumps(): Promise<void> {
     const { timeJumps: jumps } = this.#base
     if (jumps) await Promise.all(this.#nodes.values().map(node => node.act('store-jumps', { jumps })))

@@ -1,6 +1,6 @@
-// What a DAG has beyond a chain: the rules for merging, and the bodies of recent blocks.
+// Holds what a DAG needs beyond a chain: the rules for merging, and the bodies of recent blocks.
 // In a DAG a block has one *selected* parent, and may also merge the tips of side branches. Its *merge set* is the
-// blocks that it so adds to the history.
+// blocks that come into the history through this merge.
 import { MAX_PARENTS } from './bounds.ts'
 import type { MergePlan } from './build.ts'
 import { MergeRules } from './merge.ts'

@@ -142,7 +142,7 @@ export class Pool {
     if (this.#byId.has(id)) return { kind: 'known', id }
     const code = this.refusal(signed, accountAt)
     if (code) return { kind: 'refused', id, code }
-    // Empty accounts cost nothing, so they displace no other sender.
+    // Anybody can make accounts without funds, so these must not push another sender out of a full table.
     if (isOwn && (this.ownSenders.size < MAX_OWN_SENDERS || accountAt(signed.message.sender).balance > 0))
       dropOldest(this.ownSenders.add(sender), MAX_OWN_SENDERS)
     const queue = this.#queues.get(sender)
@@ -265,7 +265,8 @@ export class Pool {
     const evicted: Entry[] = []
     while (this.#byId.size > this.#bounds.maxCount || this.#bytes > this.#bounds.maxBytes) {
       const entry = this.#tails.pop()
-      // Only a reorg can bring more to keep than the whole pool holds.
+      // All remaining transactions are protected from eviction. That happens only if a reorg has returned more than
+      // the pool can hold, and then they lose their protection.
       if (!entry) for (const queue of this.#queues.values()) this.#setKept(queue, false)
       if (!entry || !this.#mayEvict(entry)) continue
       this.#remove(entry)

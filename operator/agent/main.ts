@@ -54,7 +54,7 @@ async function main(): Promise<void> {
   const server = await startServer({
     port,
     admit: request => pods.admit(request),
-    agents: () => pods.links,
+    allLinks: () => pods.links,
     retry: () => pods.retryPrimitives(),
     onRefused: (code, message) => log.warn('refused', { code, error: message }),
     onDefect: (error, path) => log.error('defect', { path, error: String(error) }),

@@ -131,7 +131,7 @@ export class ServedPods {
     if (changes || !known) this.#refuseWhileDraining()
     const served = known ?? (await this.#open(await this.#placeOf(caller, pod)))
     served.until = Math.max(served.until, caller.notAfter)
-    const admitted = { agent: served.links, run: caller.run, notAfter: caller.notAfter }
+    const admitted = { links: served.links, run: caller.run, notAfter: caller.notAfter }
     const isSelected = caller.testnets.some(({ uid, selecting }) => uid === served.testnet && selecting.length > 0)
     if (!isSelected && !served.usedAt) return admitted
     served.usedAt = Date.now()

@@ -10,7 +10,7 @@ import { digest } from '../runtime/drift.ts'
 import { Informer } from '../runtime/informers/informer.ts'
 import { type Pod, resources } from '../runtime/resource.ts'
 import { isUp, nodeServedBy, podIpOf } from '../testnet/observing/pods.ts'
-import { specDigest } from '../testnet/planning/experiment-hold.ts'
+import { specDigest } from '../testnet/planning/locked-specs.ts'
 import { quote } from '../testnet/reporting/pod-problem.ts'
 import type { AttachProblem, TestnetWorld, ValidTestnet } from '../testnet/world.ts'
 import { followPods, isLivePod, isOptedIn } from './members.ts'
@@ -43,12 +43,14 @@ export class Attachment {
   }
 
   /**
-   * Updates `members`. Returns false while the pods have not been listed. While an experiment holds the testnet, the
-   * members only follow their replaced pods. Otherwise `testnet` has the spec as the user wrote it.
+   * Updates `members`, and returns false if the first list of the pods has not arrived yet.
+   * A running experiment *locks* the testnet's spec, so that changes to it wait. During a lock no member is added or
+   * removed, but a member whose pod was replaced moves to the new pod. Without a lock, the members are selected anew by
+   * the spec in `testnet`.
    * @throws ApiError, ConnectionError
    */
   async select(
-    { testnet, hold }: Pick<TestnetWorld, 'testnet' | 'hold'>,
+    { testnet, specLock }: Pick<TestnetWorld, 'testnet' | 'specLock'>,
     takenPods: () => ReadonlyMap<string, string>,
     signal: AbortSignal,
   ): Promise<boolean> {
@@ -64,7 +66,7 @@ export class Attachment {
       this.#problem = { reason: 'WrongSelection', what, fix: 'correct `pods.labels`' }
     }
     this.#pods = informer?.store.list() ?? []
-    if (hold || informer?.hasSynced === false) this.members = followPods(before, groups, this.#pods)
+    if (specLock || informer?.hasSynced === false) this.members = followPods(before, groups, this.#pods)
     else {
       const next = nextMembers(before, groups, this.#pods, Date.now())
       this.#problem ??= sharedPodProblem(next, takenPods()) ?? selectionProblem(next, testnet, this.#pods)

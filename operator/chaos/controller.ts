@@ -21,16 +21,16 @@ import { type ApiResource, type KubeObject, nameOf, resources } from '../runtime
 import type { Writer } from '../runtime/writer.ts'
 import { BY_NAMESPACE, type Stores } from '../testnet/observing/stores.ts'
 import { checkStored, linkedIn, testnets } from '../testnet/stored-testnet.ts'
-import type { ExperimentHold } from '../testnet/world.ts'
+import type { SpecLock } from '../testnet/world.ts'
 import { WriteMemory } from '../testnet/write-memory.ts'
 import { enforcedSince, hasPrivilegedScript } from './command-policy.ts'
 import { noticesOf, statusOf } from './experiment-status.ts'
-import { holdBy } from './hold.ts'
 import { judgeLostRun } from './lost-run.ts'
 import { commandsObject, EXPERIMENT_LABEL, runnerObject } from './names.ts'
 import { observeChaos } from './observe.ts'
 import { planChaos } from './plan.ts'
 import { isOver, isRunning, jobOf, storedStatus } from './run.ts'
+import { specLockOf } from './spec-lock.ts'
 import { checkStoredExperiment, experiments, type StoredExperiment } from './stored-experiment.ts'
 import { BY_OTHER_TESTNET } from './stores.ts'
 import type { ChaosWorld, ExperimentChanges } from './world.ts'
@@ -123,20 +123,20 @@ export class ChaosController {
 
   /**
    * Returns the experiment that runs on the testnet, or `unknown` until the experiments have been listed. That
-   * experiment *holds* the testnet: changes to the testnet's spec wait until the run is over.
+   * experiment *locks* the testnet's spec: changes to it wait until the run is over.
    */
-  experimentOn(key: string): ExperimentHold | 'unknown' | undefined {
+  experimentOn(key: string): SpecLock | 'unknown' | undefined {
     const isListed = this.#parts.stores.hasListed(nameOf(key).namespace ?? '')
     return isListed || performance.now() - this.#startedAt > LISTED_WITHIN_MS ? this.#runningOn(key) : 'unknown'
   }
 
-  /** Returns the running experiment that holds the testnet, also if it is only one of several testnets of the run. */
-  #runningOn(key: string): ExperimentHold | undefined {
+  /** Returns the running experiment that locks the testnet, also if it is only one of several testnets of the run. */
+  #runningOn(key: string): SpecLock | undefined {
     const { namespace = '', name } = nameOf(key)
     const store = this.#parts.stores.of(experiments, namespace)
     for (const stored of [BY_TESTNET, BY_OTHER_TESTNET].flatMap(index => store?.by(index, key) ?? [])) {
-      const hold = holdBy(this.memory.newest(experiments, stored.metadata, stored) ?? stored, name)
-      if (hold) return hold
+      const specLock = specLockOf(this.memory.newest(experiments, stored.metadata, stored) ?? stored, name)
+      if (specLock) return specLock
     }
     return undefined
   }

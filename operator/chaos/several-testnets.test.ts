@@ -8,7 +8,7 @@ import {
   testnet,
   written,
 } from '../../test/fixtures/operator/chaos-worlds.ts'
-import { holdBy } from './hold.ts'
+import { specLockOf } from './spec-lock.ts'
 import type { ChaosWorld } from './world.ts'
 
 const storedTestnet = testnet({}, { bridges: [{ name: 'way', to: 'hub', within: '1h', ibc: {} }] })
@@ -26,11 +26,11 @@ function hub(ready: Parameters<typeof testnet>[0] = {}, more: Partial<ChaosWorld
 }
 const planWith = (linked: ChaosWorld['linked']) => planOfOne(T0, 'a', { storedTestnet, experiments: [onHub], linked })
 
-test('a run holds all linked testnets, gets their tokens, and has the time for its transfers', () => {
+test('a run locks all linked testnets, gets their tokens, and has the time for its transfers', () => {
   const planned = planWith(hub())
   expect(planned.status?.plan?.timetable).toEqual([expect.stringContaining('partition on 4 nodes')])
   expect(Date.parse(planned.status!.plan!.endsBy) - T0).toBeGreaterThan(2 * 3_600_000)
-  expect(['net', 'hub'].map(name => holdBy(written(planned), name)?.testnet.uid)).toEqual(['u-net', 'u-hub'])
+  expect(['net', 'hub'].map(name => specLockOf(written(planned), name)?.testnet.uid)).toEqual(['u-net', 'u-hub'])
   expect(JSON.stringify(planned.create.at(-1))).toContain('"secretName":"hub--testnet"')
 })
 

@@ -22,7 +22,7 @@ import type { Api } from '../runtime/api.ts'
 import { type ObjectName, resources } from '../runtime/resource.ts'
 import { problemLines } from '../stored-document.ts'
 import { madeAt } from '../testnet/observing/pods.ts'
-import { specDigest } from '../testnet/planning/experiment-hold.ts'
+import { specDigest } from '../testnet/planning/locked-specs.ts'
 import { checkStored, testnets } from '../testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../testnet/world.ts'
 

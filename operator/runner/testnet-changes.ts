@@ -6,7 +6,7 @@ import { changeAt } from '../../chaos/history/nodes/interruptions.ts'
 import { type Interruption, MAX_NODE_ERRORS } from '../../chaos/journal/record.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { placements } from '../../testnet/expand.ts'
-import { EXPERIMENT_RUNNING } from '../testnet/planning/experiment-hold.ts'
+import { EXPERIMENT_RUNNING } from '../testnet/planning/locked-specs.ts'
 import { checkStored } from '../testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../testnet/world.ts'
 

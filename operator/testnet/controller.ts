@@ -23,13 +23,13 @@ import { OwnSecrets, readSecret, secretsBeside } from './observing/own-secrets.t
 import { isReady, isSupervised, isUp, nodeServedBy, podIpOf } from './observing/pods.ts'
 import { type NodePoller, type PollAssignment, type PollTimes, pollIntervalMs } from './observing/poller.ts'
 import { routes, type Stores } from './observing/stores.ts'
-import { HeldSpecs } from './planning/experiment-hold.ts'
 import { ChainAccesses } from './planning/exposure.ts'
+import { LockedSpecs } from './planning/locked-specs.ts'
 import { earliest, invalidPlan, Planner } from './planning/plan.ts'
 import { Refusals } from './refusals.ts'
 import { SetupKeeper } from './setup-keeper.ts'
 import { StoredTestnets, testnets, withMembers, withReadableTestnetStatus } from './stored-testnet.ts'
-import type { ExperimentHold, Notice, StoredTestnet, TestnetPlan, TestnetWorld, ValidTestnet } from './world.ts'
+import type { Notice, SpecLock, StoredTestnet, TestnetPlan, TestnetWorld, ValidTestnet } from './world.ts'
 import { WriteMemory } from './write-memory.ts'
 
 /** A reconciliation is retried at this interval until the namespace's objects and experiments have been listed. */
@@ -45,7 +45,7 @@ export interface ControllerParts {
   readonly pollTimes?: PollTimes | undefined
   readonly recheckSecretsMs?: number | undefined
   /** Returns the experiment that runs on a testnet, or `unknown` until the experiments have been listed. */
-  readonly experimentOn: (key: string) => ExperimentHold | 'unknown' | undefined
+  readonly experimentOn: (key: string) => SpecLock | 'unknown' | undefined
   /** Called when a selected pod or the report of an observer has changed. */
   readonly onChange: (key: string) => void
   /** Ends the watches of selected pods. */
@@ -53,7 +53,7 @@ export interface ControllerParts {
 }
 
 /** What this process remembers of a testnet between two reconciliations. All of it may be lost. */
-interface Memory {
+interface TestnetState {
   readonly uid: string
   /**
    * The last stored administration token, so that deleting its Secret does not change it. It is random until one is
@@ -68,14 +68,14 @@ interface Memory {
 }
 
 export class TestnetController {
-  readonly memory = new WriteMemory()
+  readonly writeMemory = new WriteMemory()
   readonly #parts: ControllerParts
   readonly planner: Planner
   readonly #checked = new StoredTestnets()
-  readonly #held = new HeldSpecs()
+  readonly #lockedSpecs = new LockedSpecs()
   readonly #chains = new ChainAccesses()
   readonly #setups: SetupKeeper
-  readonly #remembered = new Map<string, Memory>()
+  readonly #states = new Map<string, TestnetState>()
 
   constructor(parts: ControllerParts) {
     this.#parts = parts
@@ -92,13 +92,13 @@ export class TestnetController {
     // There is nothing to delete, because the garbage collector deletes the objects that the Testnet owns.
     if (!stored || stored.metadata.deletionTimestamp) {
       this.#parts.poller.forget(key)
-      this.#remembered.get(key)?.attachment?.stop()
-      this.#remembered.delete(key)
+      this.#states.get(key)?.attachment?.stop()
+      this.#states.delete(key)
       return {}
     }
     // A testnet without a status is new, so no experiment runs on it.
     if (stored.status && this.#parts.experimentOn(key) === 'unknown') return { requeueAfterMs: REQUEUE_MS }
-    const state = this.#memoryOf(key, stored)
+    const state = this.#stateOf(key, stored)
     const checked = this.#checked.check(stored)
     if (!checked.valid) {
       this.#parts.poller.forget(key)
@@ -116,11 +116,11 @@ export class TestnetController {
       await this.#parts.writer.delete(testnets, { namespace, name }, { uid }, signal)
       return {}
     }
-    this.#parts.poller.follow(key, this.following(world))
+    this.#parts.poller.follow(key, this.pollAssignmentOf(world))
     state.attachment?.guideObservers(world)
     const outcome = await applyPlan(plan, {
       writer: this.#parts.writer,
-      memory: this.memory,
+      memory: this.writeMemory,
       secrets: state.secrets,
       world,
       standing: wanted => state.refusals.standing(wanted, performance.now()),
@@ -161,11 +161,11 @@ export class TestnetController {
   world(key: string): TestnetWorld | undefined {
     const stored = this.#stored(key)
     const checked = stored && this.#checked.check(stored)
-    return checked?.valid && this.#observe(withMembers(checked.valid), this.#memoryOf(key, checked.valid), [])
+    return checked?.valid && this.#observe(withMembers(checked.valid), this.#stateOf(key, checked.valid), [])
   }
 
   /** Returns which nodes to poll, and how often. */
-  following({ testnet, pods }: TestnetWorld): PollAssignment {
+  pollAssignmentOf({ testnet, pods }: TestnetWorld): PollAssignment {
     const { name } = testnet.metadata
     const targets = pods.flatMap(pod =>
       isUp(pod) && !isService({ role: pod.metadata.labels?.[ROLE_LABEL] })
@@ -194,12 +194,12 @@ export class TestnetController {
     const store = this.#parts.stores.of(testnets, namespace)
     const known = store?.get(key)
     // The Testnet must be in the store, because one that this process wrote recently may have been deleted since.
-    return known && this.memory.newest(testnets, { namespace, name }, known)
+    return known && this.writeMemory.newest(testnets, { namespace, name }, known)
   }
 
-  /** Returns what this process remembers of the testnet. A new Testnet of the same name starts with empty memory. */
-  #memoryOf(key: string, { metadata: { uid = '' } }: StoredTestnet): Memory {
-    const known = this.#remembered.get(key)
+  /** Returns what this process remembers of the testnet. A new Testnet of the same name starts with a fresh state. */
+  #stateOf(key: string, { metadata: { uid = '' } }: StoredTestnet): TestnetState {
+    const known = this.#states.get(key)
     if (known?.uid === uid) return known
     known?.attachment?.stop()
     const fresh = {
@@ -209,7 +209,7 @@ export class TestnetController {
       secrets: new OwnSecrets(),
       statusWrittenAt: undefined,
     }
-    this.#remembered.set(key, fresh)
+    this.#states.set(key, fresh)
     return fresh
   }
 
@@ -217,14 +217,16 @@ export class TestnetController {
   async #selectPods(
     key: string,
     testnet: ValidTestnet,
-    state: Memory,
+    state: TestnetState,
     signal: AbortSignal,
   ): Promise<ValidTestnet | undefined> {
     const { api, onChange, closed } = this.#parts
     state.attachment ??= new Attachment(api, () => onChange(key), closed)
-    const held = this.#hold(withMembers(testnet))
-    if (!(await state.attachment.select(held.hold ? held : { testnet }, () => this.#podsOfOthers(key), signal)))
-      return undefined
+    const locked = this.#withSpecLock(withMembers(testnet))
+    // During an experiment, the locked spec applies. Otherwise the pods are selected anew by the spec as the user wrote
+    // it, and not by `locked.testnet`, whose spec already has the earlier members as its nodes.
+    const selectBy = locked.specLock ? locked : { testnet }
+    if (!(await state.attachment.select(selectBy, () => this.#podsOfOthers(key), signal))) return undefined
     return withMembers(testnet, state.attachment.members)
   }
 
@@ -239,29 +241,29 @@ export class TestnetController {
     )
     return new Map(
       others.flatMap(({ metadata, status }) => {
-        const chosen = this.#remembered.get(keyOf(metadata))?.attachment?.members ?? []
+        const chosen = this.#states.get(keyOf(metadata))?.attachment?.members ?? []
         return [...(status?.members ?? []), ...chosen].map(({ pod }) => [pod, metadata.name] as const)
       }),
     )
   }
 
-  /** Returns the testnet with the spec that a running experiment holds, if there is one (experiment-hold.ts). */
-  #hold(testnet: ValidTestnet): Pick<TestnetWorld, 'testnet' | 'hold'> {
+  /** Returns the testnet with the spec that a running experiment has locked, if there is one (locked-specs.ts). */
+  #withSpecLock(testnet: ValidTestnet): Pick<TestnetWorld, 'testnet' | 'specLock'> {
     const experiment = this.#parts.experimentOn(keyOf(testnet.metadata))
-    return this.#held.hold(testnet, experiment === 'unknown' ? undefined : experiment, Date.now())
+    return this.#lockedSpecs.choose(testnet, experiment === 'unknown' ? undefined : experiment, Date.now())
   }
 
   /** Collects what the planner needs from the caches. `found` adds objects that were read from the API server. */
   #observe(
     testnet: ValidTestnet,
-    state: Memory,
+    state: TestnetState,
     found: readonly { resource: ApiResource; object: KubeObject }[],
   ): TestnetWorld {
     const { stores, poller } = this.#parts
     const { namespace, name } = testnet.metadata
-    const world = observeTestnet(this.#hold(testnet), {
+    const world = observeTestnet(this.#withSpecLock(testnet), {
       stores,
-      memory: this.memory,
+      memory: this.writeMemory,
       rounds: poller.rounds(`${namespace}/${name}`),
       refusals: state.refusals.list(),
       statusWrittenAt: state.statusWrittenAt,
@@ -282,7 +284,7 @@ export class TestnetController {
    */
   async #observeAndPlan(
     testnet: ValidTestnet,
-    state: Memory,
+    state: TestnetState,
     signal: AbortSignal,
   ): Promise<{ world: TestnetWorld; plan: TestnetPlan }> {
     const { namespace, name, uid } = testnet.metadata
@@ -335,7 +337,7 @@ export class TestnetController {
   async #report(
     testnet: StoredTestnet,
     { status, notices }: TestnetPlan,
-    state: Memory,
+    state: TestnetState,
     signal: AbortSignal,
   ): Promise<void> {
     const { writer, recorder } = this.#parts
@@ -346,7 +348,7 @@ export class TestnetController {
       )
       // The Testnet was deleted in the meantime.
       if (!written) return
-      this.memory.wrote(testnets, withReadableTestnetStatus(written))
+      this.writeMemory.wrote(testnets, withReadableTestnetStatus(written))
       state.statusWrittenAt = Date.now()
     }
     const { apiVersion, kind } = testnets

@@ -36,7 +36,7 @@ export interface ObjectRefusal {
 }
 
 /** An experiment that runs on a testnet. The testnet does not change until the experiment is over. */
-export interface ExperimentHold {
+export interface SpecLock {
   readonly experiment: string
   /** The testnet for which the run was planned. Its spec is JSON, and undefined when it was too long to be stored. */
   readonly testnet: { readonly uid: string; readonly spec?: string | undefined }
@@ -59,7 +59,7 @@ export interface TestnetWorld {
   /** The Testnet. While an experiment runs, it has the spec that the experiment expects. */
   readonly testnet: ValidTestnet
   /** The experiment that runs, and the changes of the spec that wait until it is over. */
-  readonly hold?: (Omit<ExperimentHold, 'testnet'> & { readonly changes: readonly string[] }) | undefined
+  readonly specLock?: (Omit<SpecLock, 'testnet'> & { readonly changes: readonly string[] }) | undefined
   /**
    * The state of the selected pods, if the Testnet has `groups[].pods`. The world's own `pods` are then the observers.
    */

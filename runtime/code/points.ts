@@ -15,7 +15,10 @@ import { plainName } from './names.ts'
 
 /** The layout of `struct point` in native/faults/breakpoints.c, in bytes. */
 const POINT = { offset: 0, reachedAt: 8, isCounted: 17, isFunction: 18, phases: 19, blocks: 20, size: 24 }
-/** The tracer counts the blocks of a function up to this number. */
+/**
+ * A function is *regular* if it runs during this many of the first chain blocks that a process sees. The tracer stops
+ * counting there, so native/faults/breakpoints.c has the same number.
+ */
 const REGULAR_BLOCKS = 3
 
 /** What the points of a program mean. Each line and each function lists its points by their places in the table. */
@@ -71,7 +74,8 @@ export function pointTableOf(code: ProgramCode, program: Pick<ProgramCoverage, '
       ]),
     }
   })
-  // Coverages with one id are merged file by file, and one program has other files where `addr2line` gives no answer.
+  // The id also depends on the list of files, because coverages with the same id are merged file by file. The same
+  // program can have a different list if `addr2line` gives no answer.
   const id = hash('sha256', JSON.stringify([program.id, files.map(({ path }) => path)])).slice(0, 16)
   const legend: PointLegend = { ...program, id, unit: code.unit, files }
   return { bytes, addresses, legend: files.length > 0 ? JSON.stringify(legend) : undefined }

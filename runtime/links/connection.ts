@@ -16,8 +16,8 @@ import type { LinkDirection, LinkEffect, Remote } from './table.ts'
 /** Under a rate limit, data are cut into pieces of at most this size, so that the bytes flow evenly. */
 const MAX_PIECE_BYTES = 16 * 1024
 /**
- * Bytes the transport's connection may hold unread while `in` is full. TCP stops reading instead; a WebSocket cannot,
- * and would close the connection at libp2p's default of 4 MiB.
+ * The transport's connection may buffer this many unread bytes while the incoming shaper is full. TCP simply stops
+ * reading, but a WebSocket cannot, and would close the connection at libp2p's default limit of 4 MiB.
  */
 const MAX_UNREAD_BYTES = 16 * 1024 * 1024
 /** The size of a SYN: its IP and TCP headers, with the options of Linux. */
@@ -33,9 +33,9 @@ export interface ShapedOptions {
   readonly links: LinkRows
   readonly remote: Remote
   readonly rng: () => number
-  /** Is called when this end has closed the connection, but the link holds the closing back. */
+  /** This is called when this end has closed the connection, but the link holds the close back. */
   readonly onLinger: (connection: ShapedConnection) => void
-  /** The connection has ended at both ends. */
+  /** This is called once, when the connection has ended and the link holds nothing back any more. */
   readonly onGone: (connection: ShapedConnection) => void
 }
 

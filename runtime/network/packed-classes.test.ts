@@ -8,15 +8,15 @@ test('an agent gets the peers of a long row once, and again after its restart', 
   const classes = [{ direction: 'out', link: { drop: true }, peers }] as const
   const got: unknown[] = []
   const sizes: number[] = []
-  const agent = {
+  const links = {
     put: async (_: unknown, { rows }: { rows: unknown[] }) => got.push(...rows),
     meters: { refused() {} },
   }
   const start = async (port: number) => {
     const server = await startServer({
       port,
-      admit: async () => ({ agent: agent as unknown as KernelLinks, run: 'run', notAfter: Number.MAX_SAFE_INTEGER }),
-      agents: () => [],
+      admit: async () => ({ links: links as unknown as KernelLinks, run: 'run', notAfter: Number.MAX_SAFE_INTEGER }),
+      allLinks: () => [],
       retry: async () => {},
       onRefused: () => {},
       onDefect: error => expect.fail(String(error)),

@@ -41,7 +41,7 @@ export interface AgentRequest {
 }
 
 export interface AgentAdmitted {
-  readonly agent: KernelLinks
+  readonly links: KernelLinks
   /** Sends signals to the node's container. It is present only for a pod without a node supervisor. */
   readonly container?: {
     send(order: ContainerOrder): Promise<ContainerReport>
@@ -62,7 +62,7 @@ export interface ServerOptions {
    */
   readonly admit: (request: AgentRequest) => Promise<AgentAdmitted>
   /** Returns the kernel links of all pods, for the metrics. */
-  readonly agents: () => readonly KernelLinks[]
+  readonly allLinks: () => readonly KernelLinks[]
   /** Runs the preflight again. */
   readonly retry: () => Promise<void>
   readonly onRefused: (code: string, message: string) => void
@@ -82,7 +82,7 @@ function agentApp(options: ServerOptions): Express {
   const app = createApp()
   app.get('/healthz', (_request, response) => response.json({ status: 'ok', build: BUILD_ID }))
   app.get('/metrics', async (_request, response) => {
-    const meters = options.agents().map(({ meters }) => meters)
+    const meters = options.allLinks().map(({ meters }) => meters)
     const { type, body } = metricsAnswer(await KernelLinksMeters.scrape(meters, ofMachine))
     response.set('content-type', type).end(body)
   })
@@ -94,9 +94,9 @@ function agentApp(options: ServerOptions): Express {
     if (!POD_NAME.test(name) || !POD_UID.test(uid))
       throw new HttpError('not-found', 'no pod can have this name and uid')
     const admitted = await options.admit({ token, pod: { name, uid }, changes: !['GET', 'DELETE'].includes(method) })
-    const { agent, container, run, notAfter } = admitted
+    const { links, container, run, notAfter } = admitted
     const experiment = String(params.experiment ?? run)
-    response.locals = { agent, container, claim: { experiment, notAfter } }
+    response.locals = { links, container, claim: { experiment, notAfter } }
     if (!EXPERIMENT.test(experiment)) throw new HttpError('not-found', 'no experiment can have this name')
     if (!`${experiment}.`.startsWith(`${run}.`)) throw new HttpError('forbidden', `the token is for the run ${run}`)
     next()
@@ -104,8 +104,8 @@ function agentApp(options: ServerOptions): Express {
   app.use('/v1/pods/:name/:uid', podRoutes(admit, options))
   const explain = (error: unknown, { locals }: Response): HttpFailure => {
     const failure = explainRefusal(error)
-    const { agent } = locals as Partial<AgentAdmitted>
-    if (agent) agent.meters.refused(failure.code)
+    const { links } = locals as Partial<AgentAdmitted>
+    if (links) links.meters.refused(failure.code)
     else ofMachine.get('trellis_agent_requests_refused_total').inc({ code: failure.code })
     options.onRefused(failure.code, failure.message)
     return failure
@@ -123,7 +123,7 @@ function podRoutes(admit: RequestHandler, { retry }: ServerOptions): Router {
   const tryAgain: RequestHandler = (_request, _response, next) => retry().then(() => next())
   route('/preflight').get(preflight).post(tryAgain, preflight).all(onlyMethods('GET', 'POST'))
   route('/gate')
-    .put(answering((agent, { notAfter }, body) => agent.gate(checked(gateSchema, body).ports, notAfter)))
+    .put(answering((links, { notAfter }, body) => links.gate(checked(gateSchema, body).ports, notAfter)))
     .all(onlyMethods('PUT'))
   route('/signal')
     .post(onContainer((container, body) => container.send(checked(containerOrderSchema, body))))
@@ -133,20 +133,20 @@ function podRoutes(admit: RequestHandler, { retry }: ServerOptions): Router {
     .delete(onContainer(container => container.thaw()))
     .all(onlyMethods('PUT', 'DELETE'))
   route('/experiments/:experiment')
-    .get(answering((agent, claim) => agent.report(claim)))
-    .put(answering((agent, claim, body) => agent.put(claim, checked(rowsSchema, packed.expand(body)))))
-    .delete(answering((agent, claim) => agent.end(claim)))
+    .get(answering((links, claim) => links.report(claim)))
+    .put(answering((links, claim, body) => links.put(claim, checked(rowsSchema, packed.expand(body)))))
+    .delete(answering((links, claim) => links.end(claim)))
     .all(onlyMethods('GET', 'PUT', 'DELETE'))
   route('/experiments/:experiment/lease')
-    .post(answering((agent, claim, body) => agent.renew(claim, checked(leaseSchema, body).until)))
+    .post(answering((links, claim, body) => links.renew(claim, checked(leaseSchema, body).until)))
     .all(onlyMethods('POST'))
   return router
 }
 
 /** Returns a handler that answers with the result of `act`. */
-function answering(act: (agent: KernelLinks, claim: RunClaim, body: unknown) => unknown): RequestHandler {
+function answering(act: (links: KernelLinks, claim: RunClaim, body: unknown) => unknown): RequestHandler {
   return async ({ body }, response) =>
-    response.json((await act(response.locals.agent, response.locals.claim, body)) ?? {})
+    response.json((await act(response.locals.links, response.locals.claim, body)) ?? {})
 }
 
 function onContainer(

@@ -2,8 +2,8 @@ import type { ChainTime } from '../../api/control/time-jumps.ts'
 import type { NodeStatus } from '../../api/observing/observation.ts'
 
 /**
- * Returns the fields of a status that show the jumps of the time. `headTime` is the chain's time in the head block, if
- * that has one.
+ * Returns the fields of a node's status that report clock jumps, or no fields if the node knows of no jump. `headTime`
+ * is the timestamp of the head block in chain time, if the block has one.
  */
 export function jumpFields(
   time: ChainTime | undefined,

@@ -10,7 +10,7 @@ import { type CheckedCandidate, inStages, type WrittenFault } from '../../chaos/
 import type { StageDraw } from '../../chaos/explore/draw.ts'
 import type { Theme } from '../../chaos/explore/themes.ts'
 import { FaultChoices, type SearchSpace } from '../../chaos/faults/choices.ts'
-import { longestNearMs } from '../../chaos/model/calendar/near-entries.ts'
+import { longestEntryMs } from '../../chaos/model/calendar/near-entries.ts'
 import { type CompiledFault, disturbsForGood, endOf } from '../../chaos/model/network/link-rules.ts'
 import { usualObserveMs } from '../../chaos/model/run-length.ts'
 import { stagesOf } from '../../chaos/model/stages.ts'
@@ -30,7 +30,11 @@ const START_AND_END_MS = 15_000
  * closing stages.
  */
 const PLANNED_SHARE = 0.85
-/** A run counts for its theme if it has room for the closing stages, and for this share of the others. */
+/**
+ * The search counts the passed runs of each theme. A run that was cut short has not tested its theme, so it
+ * must have room for this share of the ordinary stages to be counted. If the stages are drawn independently, it also
+ * needs room for the closing stages.
+ */
 const WHOLE_SHARE = 2 / 3
 
 export interface RunDrawTerms {
@@ -43,7 +47,7 @@ export interface RunDrawTerms {
   check(faults: WrittenFault[]): CheckedCandidate | string
 }
 
-/** `theme` is absent if the run lacks too many stages to count for its theme. */
+/** `theme` is absent if the run lacks too many stages to be counted as a run of its theme (see `WHOLE_SHARE`). */
 type DrawnRun = CheckedCandidate & { readonly theme?: ThemeName }
 
 /**
@@ -51,7 +55,7 @@ type DrawnRun = CheckedCandidate & { readonly theme?: ThemeName }
  * undefined if no run can be drawn.
  */
 export const drawRun = (theme: Theme, terms: RunDrawTerms): DrawnRun | undefined =>
-  theme.isStory ? drawSequentially(theme, terms) : drawIndependently(theme, terms)
+  theme.isSequential ? drawSequentially(theme, terms) : drawIndependently(theme, terms)
 
 /** Draws the faults of a stage until `accept` returns a value for them, and returns that value. */
 function drawStage<Accepted>(
@@ -79,14 +83,14 @@ function hasRoom(
   { space, leftMs }: RunDrawTerms,
 ): boolean {
   const { testnet } = space
-  const otherMs = START_AND_END_BLOCKS * testnet.blockIntervalMs + START_AND_END_MS + longestNearMs(testnet) / 2
+  const otherMs = START_AND_END_BLOCKS * testnet.blockIntervalMs + START_AND_END_MS + longestEntryMs(testnet) / 2
   const ms = stages.reduce((sum, stage) => sum + usualStageMs(stage, testnet), otherMs)
   return written <= MAX_FAULTS && stages.flat().length <= MAX_RUN_FAULTS && ms <= PLANNED_SHARE * leftMs
 }
 
 /** Returns the time of a stage with its heal. On average, a boundary is half a period away. */
 function usualStageMs(stage: readonly CompiledFault[], testnet: TestnetFacts): number {
-  const waitMs = stage.some(({ fault }) => fault.when?.boundary) ? longestNearMs(testnet) / 2 : 0
+  const waitMs = stage.some(({ fault }) => fault.when?.boundary) ? longestEntryMs(testnet) / 2 : 0
   const faultsMs = endOf(stage) - (stage[0]?.fault.stage?.atMs ?? 0)
   return waitMs + faultsMs + usualObserveMs(isFinalByVotes(testnet.finality), testnet)
 }
@@ -105,11 +109,17 @@ function drawIndependently({ name, stages, closing }: Theme, terms: RunDrawTerms
   const kept = new Map<number, CheckedCandidate>()
   let isWhole = true
   // The first stage and the closing stages matter most, so they get their room first.
-  for (const { draw, position } of new Set([...all.slice(0, 1), ...all.slice(stages.length), ...all])) {
-    const mayLast = closing.length > 0 && position === all.length - 1
+  const firstStage = all.slice(0, 1)
+  const closingStages = all.slice(stages.length)
+  const stagesByPriority = new Set([...firstStage, ...closingStages, ...all])
+  for (const { draw, position } of stagesByPriority) {
+    // Only the last closing stage may have a fault that disturbs its targets until the end of the run.
+    const mayDisturbForGood = closing.length > 0 && position === all.length - 1
     const stage = drawStage(draw, position, terms, faults => {
       const checked = terms.check(faults)
-      return typeof checked === 'object' && (mayLast || !checked.faults.some(disturbsForGood)) ? checked : undefined
+      return typeof checked === 'object' && (mayDisturbForGood || !checked.faults.some(disturbsForGood))
+        ? checked
+        : undefined
     })
     if (stage && kept.size > 0 && !fits([...kept.values(), stage])) {
       const isClosing = position >= stages.length

@@ -52,10 +52,14 @@ export async function localLogs(
 }
 
 /**
- * Notes that the run is over, and returns a function that reads its logs. They begin at the start of the nodes, and
- * leave out earlier runs.
+ * Appends the start and the end of the run to the testnet's file of run times, so that later runs can leave out its
+ * lines. Returns a function that reads the run's logs, from the start of the nodes and without earlier runs.
  */
-export function logsOfRun(folder: string, record: LoggingTestnet, run: RunRecord): () => Promise<LogLine[]> {
+export function noteRunAndPrepareLogs(
+  folder: string,
+  record: LoggingTestnet,
+  run: RunRecord,
+): () => Promise<LogLine[]> {
   const earlier = tailLog(runTimesFile(folder), MAX_EARLIER_RUNS).map(line => line.split(' ').map(Number))
   const now = Date.now()
   try {

@@ -45,7 +45,7 @@ import { bridgeCommandsHere, variablesOfChains } from './bridges.ts'
 import { localCommands } from './commands.ts'
 import { warnIfUnconnected } from './connection-warning.ts'
 import { saveFailedTestnets } from './failure-data.ts'
-import { logsOfRun } from './logs.ts'
+import { noteRunAndPrepareLogs } from './logs.ts'
 import { withPrograms } from './programs.ts'
 
 const READ_SCRIPT_MS = 20
@@ -196,7 +196,7 @@ export async function recordHere(
       const { record, targets } = await recordOnClaimed(all, one, progress, signal)
       const records = testnetsIn(record)
       const readers = all.map((each, index) =>
-        logsOfRun(each.folder, each.record, required(records[index], 'the record of', each.name)),
+        noteRunAndPrepareLogs(each.folder, each.record, required(records[index], 'the record of', each.name)),
       )
       const stop = one.force ?? signal
       return {

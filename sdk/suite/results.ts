@@ -4,7 +4,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { z } from 'zod'
-import type { Comparison } from '../../api/results/verdict.ts'
+import type { SuiteResult } from '../../api/results/verdict.ts'
 import { compare } from '../../chaos/report/comparison.ts'
 import { comparisonMarkdown } from '../../chaos/report/formats/comparison-markdown.ts'
 import { verdictJson } from '../../chaos/report/formats/json.ts'
@@ -17,7 +17,7 @@ const SUITES_FOLDER = 'suites'
 const KEPT_SUITES = 20
 /** This file has the paths of a suite's files. They are not in its result, which is also read on other machines. */
 const ORIGIN_FILE = '.origin'
-/** A verdict takes about 20 kB. */
+/** A larger result file is refused. The verdict of one run takes about 20 kB, so this allows over 10,000 runs. */
 const MAX_RESULT_BYTES = 256 * 2 ** 20
 
 /** Lists the formats of a result by the option that writes each, with the file's name in the folder of a suite. */
@@ -28,17 +28,17 @@ export const suiteFiles = {
   report: { name: 'report.html', textOf: comparisonHtml },
 } as const
 
-const withReports = (comparison: Comparison, change: (path: string) => string): Comparison => ({
-  ...comparison,
-  runs: comparison.runs.map(run => (run.report === undefined ? run : { ...run, report: change(run.report) })),
+const withReports = (suiteResult: SuiteResult, change: (path: string) => string): SuiteResult => ({
+  ...suiteResult,
+  runs: suiteResult.runs.map(run => (run.report === undefined ? run : { ...run, report: change(run.report) })),
 })
 
 /**
  * Returns the result for a file in this folder. The paths of its reports are then relative, so that both can be
  * moved together.
  */
-export const seenFrom = (folder: string, comparison: Comparison): Comparison =>
-  withReports(comparison, path => relative(folder, path))
+export const seenFrom = (folder: string, suiteResult: SuiteResult): SuiteResult =>
+  withReports(suiteResult, path => relative(folder, path))
 
 /** Returns the folders of the earlier suites, the newest first. */
 function pastSuites(runsFolder: string): string[] {
@@ -60,12 +60,12 @@ export function createSuiteFolder(runsFolder: string, name: string): string {
  * Writes the result in all formats into the folder of its suite. `origin` has the paths of the suite's files.
  * @throws the system's error
  */
-export function writeSuiteFolder(folder: string, comparison: Comparison, origin: string): void {
+export function writeSuiteFolder(folder: string, suiteResult: SuiteResult, origin: string): void {
   // Newer suites may have pruned the folder while this one ran.
   mkdirSync(folder, { recursive: true })
   writeFileSync(join(folder, ORIGIN_FILE), origin)
   for (const { name, textOf } of Object.values(suiteFiles))
-    writeFileSync(join(folder, name), textOf(seenFrom(folder, comparison)))
+    writeFileSync(join(folder, name), textOf(seenFrom(folder, suiteResult)))
 }
 
 const values = z.record(z.string(), z.union([z.string(), z.number()]))
@@ -73,7 +73,7 @@ const items = z.array(z.looseObject({}))
 const count = z.int().min(0)
 
 /** A merge and its reports rely on these fields. */
-const resultSchema = z.looseObject({
+const suiteResultSchema = z.looseObject({
   experiment: z.string(),
   testnet: z.string(),
   combinations: count,
@@ -98,7 +98,7 @@ const resultSchema = z.looseObject({
 })
 
 /** Reads what `--report-json` wrote for several runs, or the folder of a suite. @throws UsageError */
-export function readSuiteResult(path: string): Comparison {
+export function readSuiteResult(path: string): SuiteResult {
   const fix = 'name a file that `chaos run --report-json` wrote for several runs, or the folder of a suite'
   const file = statSync(path, { throwIfNoEntry: false })?.isDirectory() ? join(path, suiteFiles.reportJson.name) : path
   let parsed: unknown
@@ -108,14 +108,14 @@ export function readSuiteResult(path: string): Comparison {
   } catch (error) {
     throw new UsageError(`${file} cannot be read: ${(error as Error).message}`, fix)
   }
-  const { error } = resultSchema.safeParse(parsed)
+  const { error } = suiteResultSchema.safeParse(parsed)
   const [issue] = error?.issues ?? []
   if (issue)
     throw new UsageError(`${file} is not the result of a suite: ${issue.path.join('.')}: ${issue.message}`, fix)
-  return withReports(parsed as Comparison, report => resolve(dirname(file), report))
+  return withReports(parsed as SuiteResult, report => resolve(dirname(file), report))
 }
 
-export type SuiteIdentity = Pick<Comparison, 'experiment' | 'testnet' | 'options'>
+export type SuiteIdentity = Pick<SuiteResult, 'experiment' | 'testnet' | 'options'>
 
 /**
  * Returns `chaos on mynet`, or `halves on mynet with --simulated`. Results with the same text are of the same suite.
@@ -127,7 +127,7 @@ export const suiteText = ({ experiment, testnet, options = [] }: SuiteIdentity):
  * Returns the last result of this suite that came from the same files, because two projects may use the same names.
  * @throws UsageError
  */
-export function lastSuiteResult(runsFolder: string, about: SuiteIdentity, origin: string): Comparison {
+export function lastSuiteResult(runsFolder: string, about: SuiteIdentity, origin: string): SuiteResult {
   const last = pastSuites(runsFolder)
     .values()
     .filter(folder => [suiteFiles.reportJson.name, ORIGIN_FILE].every(name => existsSync(join(folder, name))))
@@ -145,7 +145,7 @@ export function lastSuiteResult(runsFolder: string, about: SuiteIdentity, origin
  * Returns the result of the whole suite, and the numbers of the missing shards, whose runs count as not run.
  * @throws UsageError unless the files are different shards of one suite
  */
-export function mergeShards(files: readonly string[]): { comparison: Comparison; missing: number[] } {
+export function mergeShards(files: readonly string[]): { suiteResult: SuiteResult; missing: number[] } {
   const parts = files.map(file => {
     const result = readSuiteResult(file)
     const { shard } = result
@@ -161,8 +161,9 @@ export function mergeShards(files: readonly string[]): { comparison: Comparison;
         `${part.file} and ${first.file} are shards of different suites`,
         'give all shards the same files, options and number of shards, and machines that can run the same experiments',
       )
-    const twin = parts.find(({ shard }) => shard.number === part.shard.number)
-    if (twin !== part) throw new UsageError(`${twin?.file} and ${part.file} are the same shard`, 'leave one out')
+    const firstWithNumber = parts.find(({ shard }) => shard.number === part.shard.number)
+    if (firstWithNumber !== part)
+      throw new UsageError(`${firstWithNumber?.file} and ${part.file} are the same shard`, 'leave one out')
   }
   const { result: _result, runs: _runs, shard: _shard, ...whole } = first.result
   const passedBefore = parts.flatMap(({ result }) => result.passedBefore ?? [])
@@ -171,7 +172,7 @@ export function mergeShards(files: readonly string[]): { comparison: Comparison;
   const about = { ...whole, combinations, ...(passedBefore[0] && { passedBefore }) }
   const numbers = Array.from({ length: first.shard.of }, (_, index) => index + 1)
   return {
-    comparison: compare(about, runs),
+    suiteResult: compare(about, runs),
     missing: numbers.filter(number => parts.every(({ shard }) => shard.number !== number)),
   }
 }

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { Comparison, Result } from '../../api/results/verdict.ts'
+import type { Result, SuiteResult } from '../../api/results/verdict.ts'
 import { takeShard, withoutPassed } from './selection.ts'
 
 const runsOf = (times: readonly number[]) =>
@@ -30,7 +30,7 @@ test('a rerun has what failed, was inconclusive, was not run or is new', () => {
   const earlier = {
     runs: [ended(0, 'passed'), ended(1, 'failed'), ended(2, 'inconclusive'), ended(9, 'passed')],
     passedBefore: [{ experiment: 'e3' }],
-  } as unknown as Comparison
+  } as unknown as SuiteResult
   const { runs, passedBefore } = withoutPassed(runsOf([1, 1, 1, 1, 1]), earlier)
   expect(runs.map(({ values }) => values.experiment)).toEqual(['e1', 'e2', 'e4'])
   expect(passedBefore).toEqual([{ experiment: 'e0' }, { experiment: 'e3' }])

@@ -2,7 +2,7 @@
 // machine runs, and `values` are the experiment, seed and variations that identify a run.
 
 import { hash } from 'node:crypto'
-import type { ComparedRun, Comparison, Shard } from '../../api/results/verdict.ts'
+import type { ComparedRun, Shard, SuiteResult } from '../../api/results/verdict.ts'
 import type { ExperimentPlan } from '../../chaos/experiment/plan.ts'
 
 /** Starting a testnet, its steady state, the heal and the observation take about this long together. */
@@ -50,7 +50,7 @@ export function takeShard<Run extends SuiteRun>(
 const keyOf = (values: ComparedRun['values']): string => JSON.stringify(Object.entries(values).sort())
 
 /** Returns the runs that have not passed in the earlier result, and the values of those that have. */
-export function withoutPassed<Run extends SuiteRun>(runs: readonly Run[], earlier: Comparison) {
+export function withoutPassed<Run extends SuiteRun>(runs: readonly Run[], earlier: SuiteResult) {
   const passed = earlier.runs.flatMap(({ values, verdict }) => (verdict.result === 'passed' ? [values] : []))
   const keys = new Set([...passed, ...(earlier.passedBefore ?? [])].map(keyOf))
   const hasPassed = ({ values }: Run): boolean => keys.has(keyOf(values))

@@ -51,7 +51,7 @@ export interface PageGreeting {
   readonly place: string
   readonly testnet: string
   readonly readonly: boolean
-  /** The path of an experiment's report is this with its name appended. */
+  /** The command serves the report of an experiment at this path followed by the experiment's name. */
   readonly reports: string
 }
 

@@ -1,5 +1,6 @@
-// Replaces node/stacks/kademlia/rpc/channel.ts and server.ts: the same calls in frames of their own, because Node's
-// HTTP/2 does not follow virtual time. Calls of one connection share it without flow control.
+// In a simulation, this replaces the gRPC client and server of the Kademlia stack (channel.ts and server.ts in
+// node/stacks/kademlia/rpc), because Node's HTTP/2 does not follow virtual time. It sends the same calls in a simple
+// frame format of its own. Unlike in HTTP/2, the calls that share a connection have no flow control of their own.
 
 import { once } from 'node:events'
 import { type Duplex, Readable } from 'node:stream'

@@ -9,15 +9,15 @@ import { startServer } from '../../runtime/network/server.ts'
 const [stateFile = '', port] = process.argv.slice(2)
 let primitives = await tryPrimitives()
 const options = { stateFile, maxLeaseMs: DEFAULT_MAX_LEASE_MS, primitives: () => primitives, log: console.error }
-const agent = await KernelLinks.start(options)
+const links = await KernelLinks.start(options)
 await startServer({
   port: Number(port),
   admit: async ({ token }) => {
     const [run = '', notAfter] = token.split(':')
     if (notAfter === undefined) throw new HttpError('unauthorized', 'not a token')
-    return { agent, run, notAfter: Number(notAfter) }
+    return { links, run, notAfter: Number(notAfter) }
   },
-  agents: () => [agent],
+  allLinks: () => [links],
   retry: async () => {
     primitives = await tryPrimitives()
   },

@@ -3,7 +3,7 @@
 import { copyFileSync, mkdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { $ } from 'zx'
-import type { Comparison } from '../../api/results/verdict.ts'
+import type { SuiteResult } from '../../api/results/verdict.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { commandLine, realNodes } from '../local/command-line.ts'
 import { bugs } from '../mutants/bugs.ts'
@@ -19,7 +19,7 @@ import { checkoutOf } from './versus/builds.ts'
 const OLDER_COMMIT = 'c404069c'
 const LIBRARY = 'examples/chaos'
 
-function resultOf({ stdout, stderr }: { readonly stdout: string; readonly stderr: string }): Comparison {
+function resultOf({ stdout, stderr }: { readonly stdout: string; readonly stderr: string }): SuiteResult {
   if (stdout === '') throw new Error(`the suite has no result:\n${stderr}`)
   return JSON.parse(stdout)
 }

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { type Comparison, exitCodes, type Verdict } from '../../api/results/verdict.ts'
+import { exitCodes, type SuiteResult, type Verdict } from '../../api/results/verdict.ts'
 import { throwIfOverloaded } from '../support/overload.ts'
 import { stub, temporaryRoot } from './testnet-folder.ts'
 
@@ -81,7 +81,7 @@ export function commandLine(env: NodeJS.ProcessEnv = {}, launcher = trellis): Co
   const run = async (...args: string[]): Promise<Outcome> => {
     const outcome = await start(args).ended
     if (outcome.code === exitCodes.inconclusive && args.includes('json')) {
-      const printed = JSON.parse(outcome.stdout || '{}') as Verdict | Comparison
+      const printed = JSON.parse(outcome.stdout || '{}') as Verdict | SuiteResult
       if ('findings' in printed) throwIfOverloaded(printed)
     }
     return outcome

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { nextWorkload } from '../../node/heap-policy.ts'
+import { nextLoad } from '../../node/heap-policy.ts'
 import { nodeFlags } from '../../testnet/program.ts'
 
 const times = (count: number, workMs: number): number[] => Array(count).fill(workMs)
@@ -14,7 +14,7 @@ test.each([
   ['in a pause of a sync', [1_800, 1_800, 0, 0], 'busy'],
   ['soon after a long sync', [...times(600, 1_800), ...times(15, 40)], 'calm'],
 ])('the state of a node %s', (_, ticks, state) => {
-  expect(ticks.reduce(nextWorkload, { state: 'calm', excessMs: 0 }).state).toBe(state)
+  expect(ticks.reduce(nextLoad, { state: 'calm', excessMs: 0 }).state).toBe(state)
 })
 
 /** The lines that a program prints in a process with the policy and the flags of a node. */
@@ -24,7 +24,7 @@ function outputOf(program: string, ...flags: string[]): string[] {
     ...nodeFlags,
     ...flags,
     '-e',
-    `const countTransactions = require(${policy}).adaptHeapToWorkload()\n${program}`,
+    `const countTransactions = require(${policy}).adaptHeapToLoad()\n${program}`,
   ]
   return execFileSync(process.execPath, args, { encoding: 'utf8' }).trim().split('\n')
 }

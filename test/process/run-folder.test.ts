@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
-import type { Comparison, Verdict } from '../../api/results/verdict.ts'
+import type { SuiteResult, Verdict } from '../../api/results/verdict.ts'
 import { controlFile, nodeConfigFile, readJson } from '../../local/state/state-folder.ts'
 import type { ExperimentRow } from '../../sdk/model/experiment-rows.ts'
 import { callCommand } from '../local/call-command.ts'
@@ -101,7 +101,7 @@ test('of many seeds only failures leave a folder, whose files repeat the run', a
     '-o',
     'json',
   )
-  const { verdict } = (JSON.parse(stdout) as Comparison).runs[0]!
+  const { verdict } = (JSON.parse(stdout) as SuiteResult).runs[0]!
   const [{ folder, phase }] = await call<[ExperimentRow]>('list', 'cut')
   expect(phase).toBe('Failed')
   expect(stderr).toContain(folder)

@@ -3,7 +3,7 @@
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { $ } from 'zx'
-import type { Comparison } from '../../api/results/verdict.ts'
+import type { SuiteResult } from '../../api/results/verdict.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { logEntriesOf } from '../../chaos/report/evidence/log-kinds.ts'
 import { runTimelineOf } from '../../chaos/report/evidence/timeline.ts'
@@ -164,7 +164,7 @@ test('each combination of a matrix runs with each seed, which varies the targets
     '-o',
     'json',
   )
-  const { runs } = JSON.parse(stdout || '{"runs":[]}') as Comparison
+  const { runs } = JSON.parse(stdout || '{"runs":[]}') as SuiteResult
   expect(
     runs.map(({ values }) => Object.values(values).join(' ')),
     stderr,

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { parse } from 'yaml'
-import type { Comparison } from '../../api/results/verdict.ts'
+import type { SuiteResult } from '../../api/results/verdict.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { commandLine, experimentYaml } from '../local/command-line.ts'
 
@@ -29,8 +29,8 @@ const [guideCommand = ''] = exampleOf('docs/guides/suites.md').commands({
   'examples/clients/cometbft.yaml': 'testnet.yaml --simulated',
 })
 const runSuite = (options: string) => cli.shell(`${guideCommand} ${options}`).ended
-const resultIn = (text: string) => JSON.parse(text) as Comparison
-const namesIn = ({ runs }: Comparison) => runs.map(({ values }) => values.experiment)
+const resultIn = (text: string) => JSON.parse(text) as SuiteResult
+const namesIn = ({ runs }: SuiteResult) => runs.map(({ values }) => values.experiment)
 
 beforeAll(async () => {
   mkdirSync(join(cli.folder, 'suite'))

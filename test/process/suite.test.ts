@@ -5,7 +5,7 @@ import { existsSync, globSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { expect, onTestFinished, test } from 'vitest'
-import type { Comparison } from '../../api/results/verdict.ts'
+import type { SuiteResult } from '../../api/results/verdict.ts'
 import { clientYaml, processesOf, settingsOf } from '../clients/testnet.ts'
 import { type CommandLine, commandLine, realNodes } from '../local/command-line.ts'
 import { TmuxScreen, tmuxMissing } from '../watch/tmux.ts'
@@ -52,7 +52,7 @@ test('a run whose runner stood still is repeated, and the result says why', { ti
   child.kill('SIGCONT')
   const { stdout, stderr } = await ended
   expect(stdout, stderr).toMatch(/\d repeated with fewer runs at a time/)
-  const [long] = (JSON.parse(cli.read('result.json')) as Comparison).runs
+  const [long] = (JSON.parse(cli.read('result.json')) as SuiteResult).runs
   expect(long?.repeatedAfter).toContain('the runner stood still')
   expect(long?.verdict.reason).not.toContain('the runner stood still')
 })
@@ -67,7 +67,7 @@ test('a run whose client keeps crashing at its start is not repeated', { timeout
     return clientYaml('exec', 'tiny', `    - { name: a, role: miner, count: 2, client: ${JSON.stringify(client)} }`, {})
   })
   const { code, stdout, stderr } = await cli.start([...SUITE, '-o', 'json']).ended
-  const reasons = (JSON.parse(stdout) as Comparison).runs.map(({ verdict }) => verdict.reason)
+  const reasons = (JSON.parse(stdout) as SuiteResult).runs.map(({ verdict }) => verdict.reason)
   expect(reasons, stderr).toContainEqual(expect.stringContaining('exit code 7'))
   expect(code).toBe(2)
 })

@@ -1,5 +1,6 @@
 // Finds the site at which a testnet runs, and the abilities that Trellis lacks there, as far as the Testnet's file
-// shows them. A `Lack` gives the reason why an ability is missing, and the fix. Pure.
+// shows them. A *site* is a way to run nodes, such as processes, containers or pods. An *ability* is something that
+// Trellis can do to them, such as `kill`. A `Lack` says why an ability is missing, and gives the fix. The code is pure.
 
 import { type Ability, abilities, type Lack, type Lacks } from '../../api/abilities.ts'
 import type { FreezeLimit } from '../../api/cluster/pod-members.ts'
@@ -77,7 +78,7 @@ export function lacksOf({ spec }: Pick<Testnet, 'spec'>, world: WorldName): Lack
   return lacks
 }
 
-/** Returns what the site lacks where a prerequisite does not hold, for this reason. */
+/** Returns all abilities that need the prerequisite at this site, each with `lack` as the reason why it is missing. */
 export function lacksWithout(prerequisite: Prerequisite, site: Site, lack: Lack): Lacks {
   const dependent = abilities.filter(ability => {
     const cell = siteTable[ability][site]
@@ -119,8 +120,9 @@ export function chosenWorld({ cluster, simulated }: Partial<Record<'cluster' | '
 }
 
 /**
- * Returns the lack of `kill` and `pause` beyond the time after which the liveness probe of an attached pod would
- * restart it. A kill counts too, because Trellis freezes such a pod until the fault ends (ADR 28).
+ * Returns a lack that limits how long `kill` and `pause` may last on an attached pod. After `maxSeconds`, the pod's
+ * liveness probe could restart it. The limit applies to a kill too, because Trellis freezes such a pod until the fault
+ * ends (ADR 28).
  */
 export function lacksOfProbe(node: string, { maxSeconds, gapSeconds }: FreezeLimit): Lacks {
   const raise = "raise the probe's `failureThreshold`"

@@ -73,7 +73,8 @@ function generatorFactsOf(
 }
 
 /**
- * Names the user's funds that the workload needs. The genesis of a built-in protocol funds accounts of Trellis' own.
+ * Returns a text that names the user's accounts from which the workload spends. Only `protocol: exec` needs such
+ * accounts, because for a built-in protocol Trellis funds its own in the genesis.
  */
 function findPayers({ chain, groups }: Testnet['spec']): string | undefined {
   if (chain.protocol !== 'exec') return undefined
@@ -92,7 +93,8 @@ function explainNoSending(spec: Testnet['spec'], nodes: readonly NodeSpec[]): st
   if (isAttached(spec) && !spec.load) return 'nodes that already run get transactions only on request; write spec.load'
   if (nodes.some(({ client }) => client?.client.hasOtherApplication?.(client.settings)))
     return "Trellis does not know the transactions of the clients' application; give its clients `exec.submit`"
-  // The file's own query may not list transactions, and those of the preset would then count as lost.
+  // If the file has its own query, the preset sends no transactions. That query may not list the transactions of a
+  // block, and they would then all count as lost.
   const takesAny = nodes.some(({ client }) => {
     const exec = client?.settings.exec
     return sendsTransactions(exec) || (spec.chain.protocol !== 'exec' && !hasOwnQuery(exec))

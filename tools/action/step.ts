@@ -2,7 +2,7 @@
 // result into the job's summary.
 import { join, relative } from 'node:path'
 import type { SearchReport } from '../../api/results/search.ts'
-import type { Comparison, Result, Verdict } from '../../api/results/verdict.ts'
+import type { Result, SuiteResult, Verdict } from '../../api/results/verdict.ts'
 import { tallyText } from '../../chaos/report/comparison.ts'
 import { comparisonMarkdown, markdownText } from '../../chaos/report/formats/comparison-markdown.ts'
 import { resultWords } from '../../chaos/report/outcome.ts'
@@ -49,7 +49,7 @@ export function actionArguments(
 }
 
 /** Describes what the command wrote to `--report-json`. The folders of finds become relative to `folder`. */
-export function describeActionReport(report: Verdict | Comparison | SearchReport, folder: string): ActionOutcome {
+export function describeActionReport(report: Verdict | SuiteResult | SearchReport, folder: string): ActionOutcome {
   const { result } = report
   if ('finds' in report) {
     const details = report.finds

@@ -173,5 +173,5 @@ export function functionsTheme(source: CorpusRun, { kinds, drawn, chance }: Func
       ...(ofStart.length > 0 ? [startStage(ofStart, possible)] : []),
     ]
   })
-  return { name: 'functions', stages: stages.flat(), closing: [], isStory: true }
+  return { name: 'functions', stages: stages.flat(), closing: [], isSequential: true }
 }

@@ -119,7 +119,7 @@ export const storyOfAllEvents: Theme = {
     event => (choose, attempt) => (attempt < STRONG_ATTEMPTS ? drawScene({ events: [event] }, choose) : []),
   ),
   closing: [],
-  isStory: true,
+  isSequential: true,
 }
 
 /** The themes that find the most bugs come first. */
@@ -163,7 +163,7 @@ export function lifeTheme(name: LifeThemeName, turn: number, kinds: readonly Sea
     stages: scenes.flatMap(stageOf),
     closing: ENDING.flatMap(stageOf),
     needsAllFaults: turn === 0,
-    isStory: true,
+    isSequential: true,
   }
 }
 

@@ -60,8 +60,8 @@ export const clockFault: FaultType<typeof schema, ClockAction> = {
       },
     ],
   },
-  act: ({ fault, targets }, { target, id, hold, leased }) =>
-    hold(
+  act: ({ fault, targets }, { target, id, keepInForce, leased }) =>
+    keepInForce(
       leased({ targets, store: target.machines, item: (_, endsAt): HostFault => ({ ...fault.action, id, endsAt }) }),
     ),
   effect: clockEffect,

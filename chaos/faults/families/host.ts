@@ -22,14 +22,14 @@ type Counter = keyof HostCounters
 /** Runs the fault on its targets from its start to its end, and reports their counters as evidence. */
 export function holdCounted(
   { targets }: CompiledFault,
-  { target, id, window, report, now, hold, leased }: FaultRun,
+  { target, id, window, report, now, keepInForce, leased }: FaultRun,
   fault: HostAction,
   terms: Pick<LeaseTerms, 'endsWithLease' | 'leaseMs' | 'revive'>,
 ): Promise<void> {
   // Until the fault is injected, its end is estimated as its planned length from now.
   const end = (): number =>
     window.injectedAt === null ? now() + window.plannedEnd - window.plannedStart : window.plannedEnd
-  return hold(
+  return keepInForce(
     leased({
       ...terms,
       targets,

@@ -34,7 +34,7 @@ export function linkActuator(compiled: CompiledFault, { target, id, report, leas
 
 /** Runs a fault on links from its start to its end. */
 export const holdLinks = (compiled: CompiledFault, run: FaultRun): Promise<void> =>
-  run.hold(linkActuator(compiled, run))
+  run.keepInForce(linkActuator(compiled, run))
 
 /** Returns the counters of those links of a process that carried bytes. */
 export function linkEvidence(node: string, status: FaultStatus): FaultEvidence {

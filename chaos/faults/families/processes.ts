@@ -38,7 +38,7 @@ export function holdProcesses(
   act: Omit<FaultActuator, 'targets'>,
 ): Promise<void> {
   const refused = new Set<string>()
-  return run.hold({
+  return run.keepInForce({
     ...act,
     targets,
     inject: async (node, until) => {

@@ -65,12 +65,12 @@ export const linkFault: FaultType<typeof schema, LinkAction> = {
     uses.some(({ testnet }) => testnet === action.to)
       ? undefined
       : `${name} has no link to \`${action.to}\`: select two testnets of which one uses the other`,
-  act({ fault: { action } }, { hold, leased, target, id, report }) {
+  act({ fault: { action } }, { keepInForce, leased, target, id, report }) {
     const link: Link = action.delayMs ? { drop: false, delayMs: action.delayMs } : { drop: true }
     const peers = [{ name: action.to, peerId: action.to, host: '' }]
     const classes = (['out', 'in'] as const).map(direction => ({ direction, link, peers }))
     const links = () => required(target.linksToOthers, 'the store of the links to other testnets')
-    return hold(
+    return keepInForce(
       leased<LinkRow, FaultStatus>({
         targets: [target.testnet.name],
         store: { put: (...args) => links().put(...args), end: (...args) => links().end(...args) },

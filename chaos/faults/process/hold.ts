@@ -44,8 +44,8 @@ export const holdFault: FaultType<typeof schema, { readonly kind: 'hold' }> = {
     ],
   ],
   keepsFailpoint: true,
-  act: ({ targets }, { hold, releaseFailpoint }) =>
-    hold({ targets, inject: async () => undefined, lift: releaseFailpoint }),
+  act: ({ targets }, { keepInForce, releaseFailpoint }) =>
+    keepInForce({ targets, inject: async () => undefined, lift: releaseFailpoint }),
   effect(history, { compiled, from }): FaultEffect {
     const [node = ''] = compiled.targets
     const id = failpointId(history.record.experiment.name, compiled.fault.name)

@@ -146,7 +146,7 @@ export const oneProcessFault: Pick<
       ],
     ]
   },
-  act: (compiled, run) => run.hold(processActuator(compiled, run)),
+  act: (compiled, run) => run.keepInForce(processActuator(compiled, run)),
   effect: (history, window) => {
     const { targets, fault } = window.compiled
     const results = targets.map(node => ({ node, ...effectAt(history, window, node) }))

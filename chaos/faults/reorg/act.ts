@@ -29,7 +29,7 @@ interface Heights {
 export async function runReorg(compiled: CompiledFault<ReorgAction>, run: FaultRun): Promise<void> {
   const { net, window, signal } = run
   const { action: size, name, repetition } = compiled.fault
-  const cut = (ended: AbortSignal): Promise<void> => run.hold(linkActuator(compiled, run), { signal: ended })
+  const cut = (ended: AbortSignal): Promise<void> => run.keepInForce(linkActuator(compiled, run), { signal: ended })
   const roles = rolesIn(compiled, net.testnet)
   const producers = new Producers(run, rowId(net.experiment.name, repetition?.of ?? name))
   const deadline = window.plannedStart + required(compiled.fault.durationMs, 'the time limit of fault', name)

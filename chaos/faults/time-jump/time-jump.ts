@@ -86,7 +86,7 @@ export const timeJumpFault: FaultType<typeof schema, TimeJumpAction> = {
   },
   whyNotOnChain: ({ fault: { action } }, testnet) =>
     whyNoJump(testnet) ?? (action.to === undefined ? undefined : whyNoDestination(action.to, testnet)),
-  async act({ fault }, { net, now, announceJump, report, giveUp, hold, signal }) {
+  async act({ fault }, { net, now, announceJump, report, giveUp, keepInForce, signal }) {
     const at = Math.round(now()) + NOTICE_MS
     const { timeJumps = [] } = net.record
     const aheadMs = aheadMsAt(timeJumps, Infinity)
@@ -101,7 +101,7 @@ export const timeJumpFault: FaultType<typeof schema, TimeJumpAction> = {
     if (failures.length > 0) return report({ failures })
     await pause(jump.at + 1 - now(), signal)
     // The jump has happened. This only records the fault as in force for `LENGTH`.
-    await hold({ targets: [], inject: async () => undefined, lift: async () => {} })
+    await keepInForce({ targets: [], inject: async () => undefined, lift: async () => {} })
   },
   effect: jumpEffect,
   inOtherTestnets: { whyNotOnChain: (_, testnet) => whyNoJump(testnet), effect: jumpEffect },

@@ -109,7 +109,7 @@ export const transactionsFault: FaultType<typeof transactionsSchema, Transaction
     const isCutShort = lastMs >= (compiled.fault.durationMs ?? Infinity)
     return [isCutShort && `its last draft is due after ${span(lastMs)}, when it is over: lengthen \`duration\``]
   },
-  async act(compiled, { sendDrafts, shapeLoad, hold, giveUp }) {
+  async act(compiled, { sendDrafts, shapeLoad, keepInForce, giveUp }) {
     const { fault, targets } = compiled
     const shape = shapeOf(compiled)
     const order = { fault: fault.name, nodes: targets, source: fault.action, shape }
@@ -119,7 +119,7 @@ export const transactionsFault: FaultType<typeof transactionsSchema, Transaction
     const endShape = shapeLoad(shape)
     try {
       // The workload does the sending. This only waits for the fault's duration, and records that time.
-      await hold({ targets: [], inject: async () => undefined, lift: async () => {} })
+      await keepInForce({ targets: [], inject: async () => undefined, lift: async () => {} })
     } finally {
       endDrafts?.()
       endShape()

@@ -79,7 +79,8 @@ export const twinsFault: FaultType<typeof schema, TwinsAction> = {
       !votingPower(selected.union(new Set(required(sides, 'the list of sides')[1])), testnet).hasQuorum &&
       'the side of the twins has no quorum, so no block will show that they sign: name more validators in `twins.with`',
   ],
-  act: (compiled, run) => run.hold(linkActuator(compiled, run), { around: work => withTwins(compiled, run, work) }),
+  act: (compiled, run) =>
+    run.keepInForce(linkActuator(compiled, run), { around: work => withTwins(compiled, run, work) }),
   cleanUp: stopAllTwins,
   effect: twinsEffect,
   search: {

@@ -29,5 +29,5 @@ export const nearWindows = (testnet: TestnetFacts): CalendarEntry[] => nearEntri
  * Returns the length of the longest of these entries in milliseconds, or 0 without any. By default the entries are the
  * near periods.
  */
-export const longestNearMs = (testnet: TestnetFacts, entries = nearPeriods(testnet)): number =>
+export const longestEntryMs = (testnet: TestnetFacts, entries = nearPeriods(testnet)): number =>
   Math.max(0, ...entries.map(entry => entryMs(entry, testnet)))

@@ -57,7 +57,8 @@ export function runTimelineOf(
   const entries: RunEntry[] = [
     ...record.phases.map(({ phase, at }) => ({ at, kind: 'phase', text: phases[phase] })),
     ...record.windows.flatMap(window => faultEntries(history, window)),
-    // A verdict on several chains has no time of the heal for this chain alone, so its findings are not passed on.
+    // A verdict on several chains does not say how long this chain alone took to heal. Its findings are left out here,
+    // so that `healEntries` does not show the time of the whole run as this chain's.
     ...healEntries(history, record.others ? { ...verdict, findings: [] } : verdict),
     ...nodeEntries(history),
     ...others.flatMap(entriesOfOther),

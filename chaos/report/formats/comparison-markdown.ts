@@ -1,6 +1,6 @@
 // The runs of a suite as Markdown, for the summary of a CI job or a comment on a pull request.
 
-import type { Comparison } from '../../../api/results/verdict.ts'
+import type { SuiteResult } from '../../../api/results/verdict.ts'
 import { COMPARISON_NOTE, comparisonTable, fidelityNote, reasonsOf, tallyText, UNFIT_TITLE } from '../comparison.ts'
 import { resultWords } from '../outcome.ts'
 
@@ -18,9 +18,9 @@ const row = (cells: readonly string[]): string => `| ${cells.map(markdownText).j
  * Returns a heading, the result, a table in which the runs that did not pass come first, and the experiments that did
  * not fit. The text ends with a newline.
  */
-export function comparisonMarkdown(comparison: Comparison): string {
-  const { experiment, testnet, result, runs, unfit = [] } = comparison
-  const [head = [], ...cells] = comparisonTable(comparison)
+export function comparisonMarkdown(suiteResult: SuiteResult): string {
+  const { experiment, testnet, result, runs, unfit = [] } = suiteResult
+  const [head = [], ...cells] = comparisonTable(suiteResult)
   const rows = runs
     .map((run, index) => ({ hasPassed: run.verdict.result === 'passed', run, cells: cells[index] ?? [] }))
     .sort((a, b) => Number(a.hasPassed) - Number(b.hasPassed))
@@ -29,10 +29,10 @@ export function comparisonMarkdown(comparison: Comparison): string {
   const leftOut = unfit.map(({ experiment, reason }) => `- ${markdownText(`${experiment}: ${reason}`)}`)
   return `${[
     `### Trellis: ${markdownText(`${experiment} on ${testnet}`)}`,
-    `**${resultWords[result]}:** ${tallyText(comparison)}`,
+    `**${resultWords[result]}:** ${tallyText(suiteResult)}`,
     table.join('\n'),
     ...(rows.length > MAX_ROWS ? [`And ${rows.length - MAX_ROWS} more.`] : []),
-    ...[COMPARISON_NOTE, ...fidelityNote(comparison)].map(markdownText),
+    ...[COMPARISON_NOTE, ...fidelityNote(suiteResult)].map(markdownText),
     ...(leftOut.length > 0 ? [`#### ${UNFIT_TITLE}`, leftOut.join('\n')] : []),
   ].join('\n\n')}\n`
 }

@@ -1,11 +1,11 @@
 // Writes the results of a run, a suite or a search as JSON, and also the record of a run.
 
 import type { SearchReport } from '../../../api/results/search.ts'
-import type { Comparison, Verdict } from '../../../api/results/verdict.ts'
+import type { SuiteResult, Verdict } from '../../../api/results/verdict.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { withSharedLists } from '../../journal/shared-lists.ts'
 
-export const verdictJson = (verdict: Verdict | Comparison | SearchReport): string =>
+export const verdictJson = (verdict: Verdict | SuiteResult | SearchReport): string =>
   `${JSON.stringify(verdict, null, 2)}\n`
 
 /** Returns the text that `parseRunRecord` reads back. */

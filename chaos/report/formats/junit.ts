@@ -2,7 +2,7 @@
 // and errors from it, and follow a case over time by its name. docs/guides/reports.md lists the names.
 
 import type { SearchReport } from '../../../api/results/search.ts'
-import type { ComparedRun, Comparison, Finding, Verdict } from '../../../api/results/verdict.ts'
+import type { ComparedRun, Finding, SuiteResult, Verdict } from '../../../api/results/verdict.ts'
 import { required } from '../../../foundation/required.ts'
 import { clockText, sentenceOf } from '../../history/wording.ts'
 import { failedFindings } from '../../verdict/judge.ts'
@@ -41,9 +41,9 @@ export function searchJunit({ testnet, result, reason, seconds, finds }: SearchR
  * look green. An experiment that did not fit the testnet has a test suite whose only case is skipped, and so has a run
  * that `--rerun` has left out.
  */
-export function comparisonJunit(comparison: Comparison): string {
-  const { experiment, testnet, runs, combinations, unfit = [], passedBefore = [] } = comparison
-  const about = { experiment: 'not-run', testnet, reason: tallyText(comparison), result: 'inconclusive' } as const
+export function comparisonJunit(suiteResult: SuiteResult): string {
+  const { experiment, testnet, runs, combinations, unfit = [], passedBefore = [] } = suiteResult
+  const about = { experiment: 'not-run', testnet, reason: tallyText(suiteResult), result: 'inconclusive' } as const
   const rest = { verdict: { ...about, ...WITHOUT_DETAILS }, seconds: 0 }
   const judged = runs.length < combinations ? [...runs, rest] : runs
   const skipped = [

@@ -4,9 +4,9 @@
 import { type ComponentChildren, h } from 'preact'
 import {
   type ComparedRun,
-  type Comparison,
   type Finding,
   findingIds,
+  type SuiteResult,
   type Verdict,
 } from '../../../api/results/verdict.ts'
 import {
@@ -29,19 +29,19 @@ import { PhasesSection } from './sections/phases.ts'
 const MARKS_NOTE =
   '✔ passed, (✔) passed with a part untested, ✘ failed, ○ unknown, – could not be tested. An empty cell means that the run did not test this.'
 
-export function comparisonHtml(comparison: Comparison): string {
-  const { result, experiment, testnet, runs, unfit = [] } = comparison
+export function comparisonHtml(suiteResult: SuiteResult): string {
+  const { result, experiment, testnet, runs, unfit = [] } = suiteResult
   return htmlDocument(
-    comparison,
+    suiteResult,
     h(
       'header',
       null,
       h('p', { class: `result ${result}` }, resultWords[result]),
       h('h1', null, `${experiment} on ${testnet}`),
-      h('p', { class: 'reason' }, tallyText(comparison)),
-      fidelityNote(comparison).map(text => h(Note, null, text)),
+      h('p', { class: 'reason' }, tallyText(suiteResult)),
+      fidelityNote(suiteResult).map(text => h(Note, null, text)),
     ),
-    h(Section, { title: 'Runs' }, h(RunsTable, { comparison }), h(Note, null, COMPARISON_NOTE)),
+    h(Section, { title: 'Runs' }, h(RunsTable, { suiteResult }), h(Note, null, COMPARISON_NOTE)),
     h(Section, { title: 'Checks' }, h(ChecksTable, { runs }), h(Note, null, MARKS_NOTE)),
     unfit.length > 0 && h(Section, { title: UNFIT_TITLE }, h(UnfitTable, { unfit })),
     runs.map((run, index) => h(RunDetails, { run, index })),
@@ -55,9 +55,9 @@ export function comparisonHtml(comparison: Comparison): string {
 const ReportLink = ({ path }: { path: string }) =>
   h('a', { href: `./${path.split('/').map(encodeURIComponent).join('/')}` }, 'report')
 
-function RunsTable({ comparison }: { comparison: Comparison }) {
-  const [head = [], ...figures] = comparisonTable(comparison)
-  const rows = comparison.runs.map((run, index): ComponentChildren[] => [
+function RunsTable({ suiteResult }: { suiteResult: SuiteResult }) {
+  const [head = [], ...figures] = comparisonTable(suiteResult)
+  const rows = suiteResult.runs.map((run, index): ComponentChildren[] => [
     ...(figures[index] ?? []),
     run.report !== undefined && h(ReportLink, { path: run.report }),
     reasonsOf(run).join('; '),
@@ -65,7 +65,7 @@ function RunsTable({ comparison }: { comparison: Comparison }) {
   return h(ReportTable, { class: 'runs', rows: [[...head, 'report', 'reason'], ...rows] })
 }
 
-const UnfitTable = ({ unfit }: Required<Pick<Comparison, 'unfit'>>) =>
+const UnfitTable = ({ unfit }: Required<Pick<SuiteResult, 'unfit'>>) =>
   h(ReportTable, { rows: [['experiment', 'reason'], ...unfit.map(({ experiment, reason }) => [experiment, reason])] })
 
 function markOf(finding: Finding | undefined, hasUntestedPart: boolean): string {
@@ -87,7 +87,7 @@ function CheckMark({ id, verdict }: { id: Finding['id']; verdict: Verdict }) {
   return h('span', { title: lines.join('; ') }, markOf(finding, untested.length > 0))
 }
 
-function ChecksTable({ runs }: Pick<Comparison, 'runs'>) {
+function ChecksTable({ runs }: Pick<SuiteResult, 'runs'>) {
   const found = runs.flatMap(({ verdict }) => [...verdict.findings, ...untestedParts(verdict)].map(({ id }) => id))
   // A check that no run has tested keeps its empty column.
   const ids = [...new Set([...findingIds, ...found])]

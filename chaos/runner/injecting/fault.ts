@@ -6,7 +6,7 @@
 // fault at one node. The fault's *window* is its part of the record, and a *hit* is the entry for one target.
 
 import { pause } from '../../../foundation/async/pause.ts'
-import type { FaultActuator, FaultRun, HoldOptions } from '../../faults/fault-run.ts'
+import type { FaultActuator, FaultRun, KeepInForceOptions } from '../../faults/fault-run.ts'
 import { faultTypeOf } from '../../faults/table.ts'
 import { nodesNeeding } from '../../history/nodes/services.ts'
 import { type CompiledFault, staggerOf } from '../../model/network/link-rules.ts'
@@ -47,7 +47,7 @@ export const runFault = (compiled: CompiledFault, context: FaultContext, signal:
     giveUp: failure => {
       if (!signal.aborted) context.session.reportStart(compiled.fault.name, { failure })
     },
-    hold: (actuator, options) => hold(actuator, compiled, context, { signal, ...options }),
+    keepInForce: (actuator, options) => keepInForce(actuator, compiled, context, { signal, ...options }),
     leased: terms => leasedActuator(terms, context),
     announceJump: jump => context.session.shared.announceJump(jump),
     sendDrafts: order => context.session.workload.sendDrafts(order),
@@ -56,12 +56,12 @@ export const runFault = (compiled: CompiledFault, context: FaultContext, signal:
     maintaining: maintenance => maintenanceActuator(maintenance, context, context.session),
   })
 
-/** Implements `FaultRun.hold`: injects the fault, keeps it for its duration, and lifts it. */
-async function hold(
+/** Implements `FaultRun.keepInForce`: injects the fault, keeps it for its duration, and lifts it. */
+async function keepInForce(
   act: FaultActuator,
   compiled: CompiledFault,
   context: FaultContext,
-  { signal, around = work => work() }: HoldOptions & { readonly signal: AbortSignal },
+  { signal, around = work => work() }: KeepInForceOptions & { readonly signal: AbortSignal },
 ): Promise<void> {
   const { window, report, now } = context
   const { durationMs } = compiled.fault

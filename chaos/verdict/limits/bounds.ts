@@ -34,8 +34,8 @@ const timeFigures: Partial<Record<Figure, 'time' | 'blocks' | 'rate'>> = {
 }
 
 /**
- * Returns one answer, or one for each node that does not keep the limit. A metric with both a lower and an upper bound
- * gets the answers on each of them.
+ * Judges one limit. Returns an answer for each node that fails it or is in doubt, and otherwise a single answer. If a
+ * metric has both a lower and an upper bound, each bound is judged separately.
  */
 export function judgeBounds(limit: Limit, judged: JudgedPhase): Answer[] {
   const { atLeast, atLeastTimes, atMost, atMostTimes, ...rest } = limit
@@ -111,8 +111,8 @@ function boundsOf(limit: Limit, history: RunHistory, node: string | undefined, f
 }
 
 /**
- * Returns the answer on a measured value. A value outside its bounds fails, unless missing data, chance or a late
- * machine explains it. A value within them passes, unless missing data may hide a worse one.
+ * Judges a measured value. A value outside its bounds fails, unless missing data, chance or an overloaded machine
+ * explains it. A value within them passes, unless missing data may hide a worse one.
  */
 function judgeValue(
   { value, total, hidden = 0, mayBeHigher, mayBeLower, isPending, isProvisional }: Measure & { readonly value: number },
@@ -149,8 +149,9 @@ function judgeValue(
     from: required(spans[0], 'the first span of a phase').from,
     to: required(spans.at(-1), 'the last span of a phase').to,
   }
-  // A late machine does not excuse the remaining figures. `suspects` is empty, which stands for any node, because a
-  // figure such as the reorg depth of one node depends on the others too.
+  // The remaining figures do not depend on timing, so an overloaded machine does not excuse them. An empty `suspects`
+  // means that any node may be the cause, because a figure such as the reorg depth of one node depends on the others
+  // too.
   if (!kind) return fails('promise', { text, arose, suspects: [] }, isOpen)
   // A long pause is excused only by the time that the machine lost during that pause, and not elsewhere in the phase.
   const pauses = (figure === 'longestPause' ? pausesIn(history, spans) : [])

@@ -41,7 +41,8 @@ export function hiddenLagIn(history: RunHistory, spans: readonly TimeSpan[]): nu
     const oldest = Math.min(...round.answeredAt.values())
     const newest = Math.max(...round.answeredAt.values())
     if (newest - oldest <= MOMENT_MS) return most
-    // The chain was at most as high as in the first later round that has no answer from before `newest`.
+    // To bound the height of the chain at the time `newest`, find the first later round whose answers all came at or
+    // after that time. The chain cannot have been higher than the highest head of that round.
     const isFresh = ({ views }: RunRound) => views.length > 0 && views.every(({ seenAt }) => seenAt >= newest)
     const later = rounds.find((other, place) => place > index && isFresh(other)) ?? rounds.at(-1)
     const highest = Math.max(highestHead(round), highestHead(later))

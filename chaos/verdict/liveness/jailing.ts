@@ -32,11 +32,11 @@ interface Misses {
   /** The missed blocks that came while it was healthy. */
   readonly healthy: readonly BlockFacts[]
   /** The missed blocks that came before the run, when an earlier run may have kept it away. */
-  readonly earlier: number
+  readonly beforeRun: number
   /** The heights before the run for which the record does not say whether it signed. */
-  readonly unwatched: number
+  readonly unrecordedBeforeRun: number
   /** The other heights for which the record has no block. */
-  readonly unknown: number
+  readonly unrecordedInRun: number
 }
 
 /**
@@ -60,41 +60,76 @@ export function judgePunishment(history: RunHistory, punishment: Punishment): An
   const key = history.nodeOf(name)?.validator
   if (history.events('equivocation').some(({ event }) => event.producer === key && event.height < punishment.height))
     return passes(`${text}, after it had signed twice`)
-  const { window, tolerated } = rule
-  const all = missesBefore(history, punishment, rule)
-  const mostAway = Math.max(0, ...all.map(({ away }) => away))
-  const missed = `faults made it miss ${mostAway} of ${plural(window, 'block')}, and the chain tolerates ${tolerated}`
-  // This counts the misses of a window that are not the validator's fault. `unseen` heights are assumed to be such
-  // misses too. After an absence, up to `REPEATS` misses while healthy are added, because a node that follows the chain
-  // again may need a few more blocks until it signs.
-  const excused = ({ away, earlier, healthy }: Misses, unseen = 0): number =>
-    away + earlier + unseen > 0 ? away + earlier + unseen + Math.min(healthy.length, REPEATS) : 0
-  const underFaults = all.filter(({ away }) => away > 0)
-  if (underFaults.some(misses => excused(misses) > tolerated))
+  return judgeDowntime(history, punishment, rule)
+}
+
+/** Returns the answer on a punishment that only missed blocks can justify. */
+function judgeDowntime(history: RunHistory, punishment: Punishment, rule: DowntimeRule): Answer {
+  const { name, text } = punishment
+  const { tolerated } = rule
+  const windows = missesBefore(history, punishment, rule)
+  const failure = failureWithMisses(punishment, windows, rule)
+  const windowsWithFaults = windows.filter(({ away }) => away > 0)
+  if (windowsWithFaults.some(misses => countExcused(misses) > tolerated))
     return { ...passes(`${text}, after a fault had kept it away for too much of the signing window`), nodes: [name] }
-  const said = { ...failure, text: `${failure.text}; ${missed}` }
-  if (underFaults.some(misses => excused(misses, misses.unwatched + misses.unknown) > tolerated))
-    return doubts('missing-data', { ...said, text: `${said.text}, but the record lacks a part of that window` })
-  // In a `slow` window, the misses exceed the tolerated number only together with those of the healthy validator.
-  const slow = all.find(it => excused(it) <= tolerated && it.away + it.earlier + it.healthy.length > tolerated)
-  const first = slow?.healthy[0]
-  const last = slow?.healthy.at(-1)
-  if (!slow || !first || !last) {
-    // No fault of this run explains the punishment, so only misses from before the run can.
-    if (all.some(misses => excused(misses) > tolerated) && hasSignedInRun(history, name))
-      return { ...passes(`${text}, after it had missed too much of the signing window before this run`), nodes: [name] }
-    return all.some(misses => excused(misses, misses.unwatched) > tolerated)
-      ? doubts('missing-data', { ...said, text: `${said.text}, but it may have been away before this run` })
-      : fails('promise', said)
-  }
-  // The chain has followed its rule, and a late machine may be why the validator did not sign.
-  const missedMs = (tolerated + 1 - excused(slow)) * history.record.testnet.blockIntervalMs
-  const unsigned = `${said.text}; it missed ${plural(slow.healthy.length, 'block')} while it was healthy`
-  return missedLimit(
-    history,
-    { from: first.notBefore, to: last.seenAt, node: name, missedMs },
-    { ...said, text: unsigned },
+  if (
+    windowsWithFaults.some(
+      misses => countExcused(misses, misses.unrecordedBeforeRun + misses.unrecordedInRun) > tolerated,
+    )
   )
+    return doubts('missing-data', { ...failure, text: `${failure.text}, but the record lacks a part of that window` })
+  const slowSigning = judgeMissesWhileHealthy(history, name, windows, rule, failure)
+  if (slowSigning) return slowSigning
+  // No fault of this run explains the punishment, so only misses from before the run can.
+  if (windows.some(misses => countExcused(misses) > tolerated) && hasSignedInRun(history, name))
+    return { ...passes(`${text}, after it had missed too much of the signing window before this run`), nodes: [name] }
+  return windows.some(misses => countExcused(misses, misses.unrecordedBeforeRun) > tolerated)
+    ? doubts('missing-data', { ...failure, text: `${failure.text}, but it may have been away before this run` })
+    : fails('promise', failure)
+}
+
+/** Returns the punishment's failure, and adds to its text how many misses the faults explain at most. */
+function failureWithMisses(
+  { failure }: Punishment,
+  windows: readonly Misses[],
+  { window, tolerated }: DowntimeRule,
+): Statement {
+  const mostAway = Math.max(0, ...windows.map(({ away }) => away))
+  const missed = `faults made it miss ${mostAway} of ${plural(window, 'block')}, and the chain tolerates ${tolerated}`
+  return { ...failure, text: `${failure.text}; ${missed}` }
+}
+
+/**
+ * Counts the misses of a window that are not the validator's fault. `assumedMisses` is a number of unrecorded heights
+ * to count as such misses too. After an absence, up to `REPEATS` misses while healthy are added, because a node that
+ * follows the chain again may need a few more blocks until it signs.
+ */
+function countExcused({ away, beforeRun, healthy }: Misses, assumedMisses = 0): number {
+  const absent = away + beforeRun + assumedMisses
+  return absent > 0 ? absent + Math.min(healthy.length, REPEATS) : 0
+}
+
+/**
+ * Returns the answer if the misses of a window exceed the tolerated number only together with those of the healthy
+ * validator. Returns undefined if there is no such window.
+ */
+function judgeMissesWhileHealthy(
+  history: RunHistory,
+  name: string,
+  windows: readonly Misses[],
+  { tolerated }: DowntimeRule,
+  failure: Statement,
+): Answer | undefined {
+  const misses = windows.find(
+    each => countExcused(each) <= tolerated && each.away + each.beforeRun + each.healthy.length > tolerated,
+  )
+  const first = misses?.healthy[0]
+  const last = misses?.healthy.at(-1)
+  if (!misses || !first || !last) return undefined
+  // The chain has followed its rule, and a late machine may be why the validator did not sign.
+  const missedMs = (tolerated + 1 - countExcused(misses)) * history.record.testnet.blockIntervalMs
+  const text = `${failure.text}; it missed ${plural(misses.healthy.length, 'block')} while it was healthy`
+  return missedLimit(history, { from: first.notBefore, to: last.seenAt, node: name, missedMs }, { ...failure, text })
 }
 
 /**
@@ -103,11 +138,11 @@ export function judgePunishment(history: RunHistory, punishment: Punishment): An
  * set do not count.
  */
 function missesBefore(history: RunHistory, { name, height }: Punishment, { window }: DowntimeRule): Misses[] {
-  const earlier = history.eras.filter(({ fromHeight }) => fromHeight < height)
-  const lowest = (earlier.findLast(({ weights }) => !weights.has(name))?.toHeight ?? 0) + 1
+  const earlierEras = history.eras.filter(({ fromHeight }) => fromHeight < height)
+  const lowest = (earlierEras.findLast(({ weights }) => !weights.has(name))?.toHeight ?? 0) + 1
   // This is the last height of the earliest such window. The set may have changed at any height after the last one at
   // which a node reported the old set, so the search goes back from there.
-  const firstEnd = Math.max(lowest, Math.min(height, earlier.at(-1)?.toHeight ?? height) - window - REPEATS)
+  const firstEnd = Math.max(lowest, Math.min(height, earlierEras.at(-1)?.toHeight ?? height) - window - REPEATS)
   const from = Math.max(lowest, firstEnd - window + 1)
   const oldHeight = heightBeforeRun(history)
   const kept = keptBlocks(history).filter(block => block.height >= from && block.height < height)
@@ -115,8 +150,8 @@ function missesBefore(history: RunHistory, { name, height }: Punishment, { windo
   const missed = missedAmong(history, name, blocks)
   // Up to this height, an earlier run may have kept the validator away. A soak test lists the validators that its
   // faults spare, and for them there is no such height.
-  const lastUnwatched = history.record.previous?.validators?.includes(name) ? 0 : oldHeight
-  const old = kept.filter(block => block.height <= lastUnwatched && signaturesOf(history, name, block).length > 0)
+  const lastExcusableHeight = history.record.previous?.validators?.includes(name) ? 0 : oldHeight
+  const old = kept.filter(block => block.height <= lastExcusableHeight && signaturesOf(history, name, block).length > 0)
   const missedOld = old.filter(block => signaturesOf(history, name, block).includes(false))
   // Apart from the earliest window, only those that end with a miss are tried, because no other has more misses.
   const ends = [...missedOld, ...missed.away, ...missed.healthy].map(block => Math.max(block.height, firstEnd))
@@ -124,13 +159,13 @@ function missesBefore(history: RunHistory, { name, height }: Punishment, { windo
     const start = Math.max(lowest, end - window + 1)
     const inside = (candidates: readonly BlockFacts[]) =>
       candidates.filter(block => block.height >= start && block.height <= end)
-    const oldHeights = Math.max(0, Math.min(end, lastUnwatched) - start + 1)
+    const oldHeights = Math.max(0, Math.min(end, lastExcusableHeight) - start + 1)
     return {
       away: inside(missed.away).length,
       healthy: inside(missed.healthy),
-      earlier: inside(missedOld).length,
-      unwatched: oldHeights - inside(old).length,
-      unknown: end - start + 1 - oldHeights - inside(blocks).length,
+      beforeRun: inside(missedOld).length,
+      unrecordedBeforeRun: oldHeights - inside(old).length,
+      unrecordedInRun: end - start + 1 - oldHeights - inside(blocks).length,
     }
   })
 }

@@ -17,32 +17,35 @@ import { findDeparture } from './signed.ts'
 
 export function checkResults(history: RunHistory): CheckResult {
   const blocks = workloadOf(history).chain.flatMap(({ results }) => results ?? [])
-  const changed = blocks.flatMap(
-    block => findContradiction(history, block) ?? findUnsigned(history, block) ?? findChange(history, block) ?? [],
+  const wrongResults = blocks.flatMap(
+    block =>
+      findContradiction(history, block) ?? findNotExecutedAsSigned(history, block) ?? findChange(history, block) ?? [],
   )
   const headers = judgeCommitments(history)
-  const violations = [...changed, ...findNeedlessFailures(history), ...headers.violations]
-  const filled = blocks.filter(({ transactions }) => transactions.length > 0)
-  if (filled.length + violations.length === 0) return { answers: [] }
-  const count = filled.filter(({ readings }) => readings.length > 1).length
+  const violations = [...wrongResults, ...findNeedlessFailures(history), ...headers.violations]
+  const blocksWithTransactions = blocks.filter(({ transactions }) => transactions.length > 0)
+  if (blocksWithTransactions.length + violations.length === 0) return { answers: [] }
+  const comparedBlocks = blocksWithTransactions.filter(({ readings }) => readings.length > 1).length
   // Without `fromHeight`, the runner did not read the results of blocks itself, so a second reading is not missing.
-  if (count + violations.length === 0 && history.record.workload?.fromHeight === undefined) return { answers: [] }
+  if (comparedBlocks + violations.length === 0 && history.record.workload?.fromHeight === undefined)
+    return { answers: [] }
   const gap = { reason: 'no block with transactions was read twice', fix: 'lengthen `heal.observe`' }
-  const fitting = headers.blocks > 0 && plural(headers.blocks, 'block')
-  const same = `the same in every reading of ${plural(count, 'block')}`
-  const text = fitting ? `${same}; the content of ${fitting} fits ${headers.fields.join(', ')}` : same
+  const hashedBlocksText = headers.blocks > 0 && plural(headers.blocks, 'block')
+  const same = `the same in every reading of ${plural(comparedBlocks, 'block')}`
+  const text = hashedBlocksText ? `${same}; the content of ${hashedBlocksText} fits ${headers.fields.join(', ')}` : same
   return {
     answers: orPasses(proofsOf(violations), text),
-    passTitle: fitting && `Right hashes (${fitting}) and same results`,
+    passTitle: hashedBlocksText && `Right hashes (${hashedBlocksText}) and same results`,
     remarks: headers.remarks,
     limit: 'the results of a block are the same on all nodes, and never change',
-    checked: { count, unit: 'block' },
-    figures: { blocks: count, hashed: headers.blocks, changed: violations.length },
-    gaps: [...(count > 0 ? [] : [gap]), ...findUntestedTransfers(history)],
+    checked: { count: comparedBlocks, unit: 'block' },
+    figures: { blocks: comparedBlocks, hashed: headers.blocks, changed: violations.length },
+    gaps: [...(comparedBlocks > 0 ? [] : [gap]), ...findUntestedTransfers(history)],
   }
 }
 
-const sendsOf = (history: RunHistory, id: string) => workloadOf(history).log.find(id)?.sends.slice(0, 1) ?? []
+/** Returns a list with the first send of a transaction. It is empty if the workload has not sent it. */
+const firstSendOf = (history: RunHistory, id: string) => workloadOf(history).log.find(id)?.sends.slice(0, 1) ?? []
 
 const fundingOf = oncePerHistory(({ record }) => new Map(record.funding?.map(send => [hashKey(send.id), send])))
 
@@ -52,17 +55,17 @@ function findContradiction(history: RunHistory, { height, readings }: ReadBlock)
     const wrong = transactions?.find(({ contradiction }) => contradiction !== undefined)
     if (!wrong) continue
     const text = `${node} has a wrong receipt for ${shortHash(wrong.id)} in block ${height}: ${wrong.contradiction}`
-    return { text, at: end, nodes: [node], operations: sendsOf(history, wrong.id), symptom: 'wrong-receipt' }
+    return { text, at: end, nodes: [node], operations: firstSendOf(history, wrong.id), symptom: 'wrong-receipt' }
   }
   return undefined
 }
 
 /** Returns the violation of the first transaction in a block that was executed otherwise than it was signed. */
-function findUnsigned(history: RunHistory, { height, readings }: ReadBlock): Violation | undefined {
+function findNotExecutedAsSigned(history: RunHistory, { height, readings }: ReadBlock): Violation | undefined {
   for (const { node, end, transactions = [] } of readings)
     for (const execution of transactions) {
-      const sends = sendsOf(history, execution.id)
-      const signed = sends[0] ?? fundingOf(history).get(hashKey(execution.id))
+      const firstSend = firstSendOf(history, execution.id)
+      const signed = firstSend[0] ?? fundingOf(history).get(hashKey(execution.id))
       const departure = signed && findDeparture(signed, execution, history.record.testnet.receiptsShowFees)
       if (!departure) continue
       return {
@@ -70,7 +73,7 @@ function findUnsigned(history: RunHistory, { height, readings }: ReadBlock): Vio
         limit: 'a transaction has the signed recipient, amount and nonce, and a fee within its signed limit',
         at: end,
         nodes: [node],
-        operations: sends,
+        operations: firstSend,
         symptom: 'wrong-receipt',
       }
     }
@@ -91,24 +94,28 @@ function findChange(history: RunHistory, { height, readings, transactions }: Rea
   if (readings.every((reading, index) => index === 0 || !reading.transactions)) return undefined
   const expected = transactions.map(resultText)
   const textsOf = (reading: BlockReading): string[] => reading.transactions?.map(resultText) ?? expected
-  const sides = [...Map.groupBy(readings, reading => textsOf(reading).join()).values()]
-  const other = sides[1]?.[0]
+  const readingsByResult = [...Map.groupBy(readings, reading => textsOf(reading).join()).values()]
+  const other = readingsByResult[1]?.[0]
   if (!other) return undefined
   const seen = textsOf(other)
   // The added `undefined` finds the difference if the other reading only has more transactions.
   const place = [...expected, undefined].findIndex((text, index) => text !== seen[index])
   const { id } = required(transactions[place] ?? other.transactions?.[place], 'transaction', place)
-  const ofSameNode = required(sides[0], 'the first side').find(({ node }) => node === other.node)
+  const ofSameNode = required(readingsByResult[0], 'the first group of readings').find(
+    ({ node }) => node === other.node,
+  )
   const first = ofSameNode ?? readings[0]
   const what = `another result for ${shortHash(id)} in block ${height}`
   return {
     text: `${other.node} gave ${what} than ${ofSameNode ? 'before' : first.node}, ${moment(history, other.end)}`,
     at: other.end,
-    nodes: ofSameNode ? [ofSameNode.node] : outsiders(sides.map(side => [...new Set(side.map(({ node }) => node))])),
+    nodes: ofSameNode
+      ? [ofSameNode.node]
+      : outsiders(readingsByResult.map(group => [...new Set(group.map(({ node }) => node))])),
     evidence: [first, other].map(
       reading => `${reading.node} ${moment(history, reading.end)}: ${textsOf(reading)[place] ?? 'no such transaction'}`,
     ),
-    operations: sendsOf(history, id),
+    operations: firstSendOf(history, id),
     symptom: 'changed-result',
   }
 }

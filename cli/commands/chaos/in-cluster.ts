@@ -15,7 +15,7 @@ import { shownPath } from '../../../sdk/shown-path.ts'
 import type { SetExit } from '../../exit-codes.ts'
 import type { RunDisplay } from '../../run-display.ts'
 import type { Terminal } from '../../terminal.ts'
-import { type ReportOptions, reportComparison, reportRun } from './reports.ts'
+import { type ReportOptions, reportRun, reportSuiteResult } from './reports.ts'
 
 /** Holds what `leaveToOperator` needs to follow a series of runs, and to report them. */
 interface SeriesOptions {
@@ -61,8 +61,8 @@ export async function leaveToOperator(
     if (result.folder) progress.line(`run ${number} is in ${shownPath(result.folder)}`)
     return result
   }
-  const comparison = await compareRuns(cluster, finished, judgeRun, progress, force)
-  if (comparison && experiment.spec.variations) return reportComparison(comparison, options, terminal, setExit)
+  const suiteResult = await compareRuns(cluster, finished, judgeRun, progress, force)
+  if (suiteResult && experiment.spec.variations) return reportSuiteResult(suiteResult, options, terminal, setExit)
   assertBegun(finished, progress)
   reportRun({ ...resultInStatus(finished), whyNoRecord: 'each run has its own' }, options, terminal, setExit)
 }

@@ -13,7 +13,7 @@ import { rootOfRunFolders } from '../../../sdk/run-folder/store.ts'
 import type { SetExit } from '../../exit-codes.ts'
 import type { Terminal } from '../../terminal.ts'
 import { addPlaceOptions, type PlaceOptions } from '../place.ts'
-import { addReportOptions, checkReports, type ReportOptions, reportComparison, reportRun } from './reports.ts'
+import { addReportOptions, checkReports, type ReportOptions, reportRun, reportSuiteResult } from './reports.ts'
 import { findRun, notesTo, RUN_ARGUMENT, type StoredRunEvidence, withClusterOf } from './run-source.ts'
 
 type JudgeOptions = PlaceOptions & ReportOptions
@@ -86,9 +86,9 @@ async function judgeRun(
     const finished = await finishedExperiment(cluster, run, progress, signal)
     const judgeOne = (recording: Recording, number: number): RunResult =>
       judgeAgain(recording, options.record && numberedFile(options.record, number), progress)
-    const comparison = await compareRuns(cluster, finished, judgeOne, progress, signal)
-    if (comparison) {
-      reportComparison(comparison, options, terminal, setExit)
+    const suiteResult = await compareRuns(cluster, finished, judgeOne, progress, signal)
+    if (suiteResult) {
+      reportSuiteResult(suiteResult, options, terminal, setExit)
       return false
     }
     const recording = await requireRecord(cluster, finished, progress, signal, rootOfRunFolders(terminal.env))

@@ -5,7 +5,7 @@ import { listed } from '../../../foundation/text/listed.ts'
 import { mergeShards } from '../../../sdk/suite/results.ts'
 import type { SetExit } from '../../exit-codes.ts'
 import type { Terminal } from '../../terminal.ts'
-import { addResultOptions, checkReports, type ReportOptions, reportComparison } from './reports.ts'
+import { addResultOptions, checkReports, type ReportOptions, reportSuiteResult } from './reports.ts'
 
 export function addMerge(chaos: Command, terminal: Terminal, setExit: SetExit): void {
   const merge = chaos
@@ -16,8 +16,8 @@ export function addMerge(chaos: Command, terminal: Terminal, setExit: SetExit): 
     )
   addResultOptions(merge).action((files: string[], options: ReportOptions) => {
     checkReports(options)
-    const { comparison, missing } = mergeShards(files)
+    const { suiteResult, missing } = mergeShards(files)
     if (missing.length > 0) terminal.err(`missing shards: ${listed(missing.map(String))}`)
-    reportComparison(comparison, options, terminal, setExit)
+    reportSuiteResult(suiteResult, options, terminal, setExit)
   })
 }

@@ -5,7 +5,7 @@ import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Command } from 'commander'
 import type { Coverage } from '../../../api/observing/coverage.ts'
-import { type Comparison, exitCodes, type Verdict } from '../../../api/results/verdict.ts'
+import { exitCodes, type SuiteResult, type Verdict } from '../../../api/results/verdict.ts'
 import { coverageOfAll } from '../../../chaos/model/run-coverage.ts'
 import { compare } from '../../../chaos/report/comparison.ts'
 import { RESTORE_NOTE } from '../../../chaos/report/evidence/scene.ts'
@@ -101,32 +101,32 @@ export function reportCoverage(coverage: Coverage | undefined, options: ReportOp
 }
 
 /** Writes the result of a suite into the files that the options name, as far as `isWanted` accepts them. */
-function writeComparison(comparison: Comparison, options: ReportOptions, isWanted = (_file: string) => true): void {
+function writeSuiteResult(suiteResult: SuiteResult, options: ReportOptions, isWanted = (_file: string) => true): void {
   for (const [option, { textOf }] of Object.entries(suiteFiles)) {
     const file = options[option as keyof typeof suiteFiles]
-    if (file && isWanted(file)) writeReport(file, textOf(seenFrom(dirname(file), comparison)))
+    if (file && isWanted(file)) writeReport(file, textOf(seenFrom(dirname(file), suiteResult)))
   }
 }
 
 /** Overwrites the reports that an earlier command has left. A pipe is left alone, so that it gets only one result. */
-export const replaceOlderReports = (comparison: Comparison, options: ReportOptions): void =>
-  writeComparison(comparison, options, file => statSync(file, { throwIfNoEntry: false })?.isFile() === true)
+export const replaceOlderReports = (suiteResult: SuiteResult, options: ReportOptions): void =>
+  writeSuiteResult(suiteResult, options, file => statSync(file, { throwIfNoEntry: false })?.isFile() === true)
 
 /** Prints the table of a suite's runs, writes the requested reports and sets the exit code. */
-export function reportComparison(
-  comparison: Comparison,
+export function reportSuiteResult(
+  suiteResult: SuiteResult,
   options: ReportOptions,
   terminal: Terminal,
   setExit: SetExit,
 ): void {
   const { output, verbose } = options
-  writeComparison(comparison, options)
-  if (output === 'json' || output === 'yaml') terminal.out(encodeOutput(comparison, output))
+  writeSuiteResult(suiteResult, options)
+  if (output === 'json' || output === 'yaml') terminal.out(encodeOutput(suiteResult, output))
   else {
-    if (verbose) for (const { verdict } of comparison.runs) terminal.out(formatVerdict(verdict, { verbose }, terminal))
-    terminal.out(comparisonText(comparison, lineOptionsFor(terminal)))
+    if (verbose) for (const { verdict } of suiteResult.runs) terminal.out(formatVerdict(verdict, { verbose }, terminal))
+    terminal.out(comparisonText(suiteResult, lineOptionsFor(terminal)))
   }
-  setExit(exitCodes[comparison.result] as ExitCode)
+  setExit(exitCodes[suiteResult.result] as ExitCode)
 }
 
 /** Returns the colour and width with which a report is printed on this terminal. */

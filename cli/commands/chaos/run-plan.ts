@@ -3,7 +3,7 @@
 import { readFileSync, statSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import { valuesOf } from '../../../api/experiment/vary.ts'
-import type { Comparison, UnfitExperiment } from '../../../api/results/verdict.ts'
+import type { SuiteResult, UnfitExperiment } from '../../../api/results/verdict.ts'
 import { testnetsIn } from '../../../api/testnet/several-testnets.ts'
 import { canHaveCoverage, runsClients, seedOf } from '../../../api/testnet/testnet.ts'
 import { seedOfTargets } from '../../../chaos/experiment/resolve.ts'
@@ -38,7 +38,7 @@ export interface CommandPlan extends Pick<SuiteSource, 'origin'> {
   /** Whether the result is a table of runs, and not the verdict of one. */
   readonly isCompared: boolean
   /** These are the fields of that table other than its runs and its result. */
-  readonly suite: Omit<Comparison, 'result' | 'runs'>
+  readonly suite: Omit<SuiteResult, 'result' | 'runs'>
 }
 
 /** Limits the folders that `--seeds` writes for each result, because each needs a second simulation for its logs. */

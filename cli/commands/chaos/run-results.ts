@@ -8,7 +8,7 @@ import { shellLine } from '../../../sdk/shell-line.ts'
 import { shownPath } from '../../../sdk/shown-path.ts'
 import { exitCode } from '../../exit-codes.ts'
 import type { Terminal } from '../../terminal.ts'
-import { reportComparison, reportCoverage, reportRun } from './reports.ts'
+import { reportCoverage, reportRun, reportSuiteResult } from './reports.ts'
 import type { RunsOutcome } from './run-loop.ts'
 import type { CommandPlan } from './run-plan.ts'
 import { type RunCommand, type RunOptions, suggestedCommand } from './run-setup.ts'
@@ -20,7 +20,7 @@ export function reportOutcome(command: RunCommand, plan: CommandPlan, outcome: R
   else if (runs.length === 0 && plan.runs.length > 0) {
     if (plan.isCompared) terminal.err('interrupted before any run had a result')
     setExit(exitCode.interrupted)
-  } else reportComparison(compare(plan.suite, runs), options, terminal, setExit)
+  } else reportSuiteResult(compare(plan.suite, runs), options, terminal, setExit)
   if (pageLine) terminal.err(pageLine)
   if (plan.isCompared) {
     reportCoverage(outcome.coverage, options, terminal)

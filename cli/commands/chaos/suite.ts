@@ -3,7 +3,7 @@
 
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
-import type { ComparedRun, Comparison, Shard } from '../../../api/results/verdict.ts'
+import type { ComparedRun, Shard, SuiteResult } from '../../../api/results/verdict.ts'
 import { compare, valuesText } from '../../../chaos/report/comparison.ts'
 import type { RunRequest, StepListener } from '../../../sdk/driver.ts'
 import { UsageError } from '../../../sdk/errors.ts'
@@ -49,7 +49,7 @@ export function selectRuns<Run extends SuiteRun>(
   about: SuiteIdentity,
   runsFolder: string,
   { origin, content }: SuiteSource,
-): Pick<Comparison, 'shard' | 'passedBefore'> & { readonly runs: readonly Run[] } {
+): Pick<SuiteResult, 'shard' | 'passedBefore'> & { readonly runs: readonly Run[] } {
   const selected = shard ? takeShard(all, shard, content) : { runs: all }
   if (!rerun) return selected
   const earlier = rerun === true ? lastSuiteResult(runsFolder, about, origin) : readSuiteResult(rerun)
@@ -93,7 +93,7 @@ export function jobsFor(
  */
 export function suiteWriter(
   runsFolder: string,
-  suite: Omit<Comparison, 'result' | 'runs'>,
+  suite: Omit<SuiteResult, 'result' | 'runs'>,
   origin: string,
 ): (runs: readonly ComparedRun[]) => string {
   let folder: string | undefined

@@ -31,8 +31,9 @@ import { type PaymentInput, signPayment } from './signing.ts'
 const ACCOUNTS = 32
 const softForkNames = { segwit: 'SegWit', taproot: 'Taproot' }
 /**
- * The placeholder `{N.unconfirmed_id}` is replaced by a text of this form, because the ledger would wait for a block if
- * it saw a placeholder.
+ * With the placeholder `{N.unconfirmed_id}`, a draft spends or replaces the payment of draft N before that is in a
+ * block. The ledger would wait for a block if it saw a placeholder, so `markUnconfirmed` rewrites it as a text of this
+ * form, and `#withUnconfirmedId` puts in the transaction id when the draft is signed.
  */
 const UNCONFIRMED_DRAFT = /^draft (\d+)/
 
@@ -51,8 +52,8 @@ export class BitcoinGenerator implements TransactionGenerator {
   readonly #chain: BlockFollower
   #proposer: PaymentProposer | undefined
   #reserve: CoinReserve | undefined
-  /** These accounts have drafts that are not signed yet. */
-  #awaited = new Set<Draft['from']>()
+  /** `propose` gives these accounts no new drafts until their earlier ones are signed. */
+  #accountsWithUnsignedDrafts = new Set<Draft['from']>()
   #filling: FillerBacklog | undefined
 
   constructor(rpc: BitcoinDialect, hasStartingBlocks: boolean) {
@@ -72,10 +73,10 @@ export class BitcoinGenerator implements TransactionGenerator {
 
   async propose(request: ProposalRequest): Promise<Draft[]> {
     const idle = this.#accounts.flatMap((account, index) =>
-      this.#awaited.has(index) || account.hasPendingAt(this.#chain.height) ? [] : index,
+      this.#accountsWithUnsignedDrafts.has(index) || account.hasPendingAt(this.#chain.height) ? [] : index,
     )
     const drafts = this.#proposer?.propose(request, idle) ?? []
-    for (const { from } of drafts) this.#awaited.add(from)
+    for (const { from } of drafts) this.#accountsWithUnsignedDrafts.add(from)
     return drafts
   }
 
@@ -87,7 +88,9 @@ export class BitcoinGenerator implements TransactionGenerator {
       formatTime: (ms: number) => String(Math.floor(ms / 1_000)),
     }
     const steps = await this.#ledger.carryOut(drafts.map(markUnconfirmed), moment, draft => this.#sign(draft))
-    this.#awaited = new Set(drafts.filter((_, index) => steps[index]?.kind === 'waiting').map(({ from }) => from))
+    this.#accountsWithUnsignedDrafts = new Set(
+      drafts.filter((_, index) => steps[index]?.kind === 'waiting').map(({ from }) => from),
+    )
     return steps
   }
 
@@ -179,6 +182,8 @@ export class BitcoinGenerator implements TransactionGenerator {
    */
   async #allInputs(account: CoinAccount): Promise<PaymentInput[] | undefined> {
     if (account.hasPendingAt(this.#chain.height)) return undefined
+    // The first coin to try moves on by one coin for each account with every block, so that a later run on this testnet
+    // usually begins past the coins that earlier runs have spent.
     this.#reserve ??= new CoinReserve(this.#rpc, this.#chain.height * ACCOUNTS)
     const newest = () => account.unspentCoins().slice(-MAX_INPUTS)
     if (totalValue(newest()) < OPENING_VALUE) account.fund(await this.#reserve.take())

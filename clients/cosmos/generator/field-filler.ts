@@ -40,7 +40,10 @@ const MAX_FILLINGS = 300
  * messages, so they should differ from each other.
  */
 const UNTRIED_FACTOR = 10
-/** This share of an example's fields stay as they are. A proposal thus changes one or two of a dozen parameters. */
+/**
+ * These are the probabilities that a field keeps the value that it has in the example. The one for a module's
+ * parameters is higher, so that a governance proposal changes only one or two of a dozen.
+ */
 const KEPT_SHARE = { ofExample: 0.7, ofParameters: 0.85 }
 /**
  * These parameters never change. With other values, validators would lose their seats, or votes and transfers would
@@ -82,7 +85,10 @@ interface Position extends Surroundings {
  */
 type Model = { readonly value: DraftValue | undefined } | undefined
 
-/** Returns a number next to this one, a part of it, or its double. */
+/**
+ * Returns the number plus or minus 1, a fraction of it, or its double. Returns undefined if the text is not a whole
+ * number.
+ */
 function near(text: string, chance: Chance): string | undefined {
   if (!/^\d+$/.test(text)) return undefined
   const value = BigInt(text)

@@ -3,7 +3,7 @@
 
 import { executionConfigSchema } from '../../../api/configs/execution-config.ts'
 import { sidecarRosterSchema } from '../../../api/configs/sidecar-config.ts'
-import { adaptHeapToWorkload } from '../../../node/heap-policy.ts'
+import { adaptHeapToLoad } from '../../../node/heap-policy.ts'
 import { restartWithTracer } from '../../../runtime/host/native.ts'
 import { runProcess } from '../../../runtime/run-process.ts'
 import { becomeSupervisor } from '../../../runtime/supervisor/become-supervisor.ts'
@@ -18,7 +18,7 @@ if (first === '--install' && folder !== undefined) installNode(folder)
 else {
   becomeSupervisor()
   restartWithTracer('above')
-  adaptHeapToWorkload()
+  adaptHeapToLoad()
   runProcess({
     schema: executionConfigSchema,
     complete: async merged => (await import('../../../testnet/configs/client-launch.ts')).launchedLayer(merged),

@@ -60,7 +60,7 @@ export const drawToken = (): string => randomBytes(TOKEN_BYTES).toString('base64
 
 /** Returns the present state of the testnet's objects, pods and nodes. */
 export function observeTestnet(
-  { testnet, hold }: Pick<TestnetWorld, 'testnet' | 'hold'>,
+  { testnet, specLock }: Pick<TestnetWorld, 'testnet' | 'specLock'>,
   sources: Sources,
 ): TestnetWorld {
   const { stores, memory, rounds, refusals, statusWrittenAt, token, found, now, monotonic } = sources
@@ -89,7 +89,7 @@ export function observeTestnet(
   const about = new Set([...statefulSets, ...pods, ...claims].map(({ metadata }) => metadata.name))
   return {
     testnet,
-    hold,
+    specLock,
     stored,
     statefulSets,
     pods,

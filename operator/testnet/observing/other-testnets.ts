@@ -84,7 +84,7 @@ function whyUnusable(testnet: ValidTestnet, linked: readonly ValidTestnet[]): Te
  * Secret while they are current, during an experiment, and when the other testnet cannot be read.
  */
 async function readUsed(
-  { testnet, stored, hold }: TestnetWorld,
+  { testnet, stored, specLock }: TestnetWorld,
   linked: readonly ValidTestnet[],
   stores: Stores,
   signal: AbortSignal,
@@ -103,7 +103,8 @@ async function readUsed(
     const isComplete = known.length === names.length
     const isCurrent =
       isComplete &&
-      (hold !== undefined || required(known[0], 'a used node of Testnet', name).version === versionOf(other, stores))
+      (specLock !== undefined ||
+        required(known[0], 'a used node of Testnet', name).version === versionOf(other, stores))
     const read = isCurrent ? known : await readOther(other, names, stores, signal)
     if (typeof read !== 'string') used.push(...read)
     else if (isComplete) used.push(...known)

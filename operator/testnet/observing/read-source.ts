@@ -115,7 +115,7 @@ export class TestnetReadSource implements ReadSource {
   #observeAndPoll(of: TestnetName): TestnetWorld | undefined {
     const key = keyOf(of)
     const world = this.#controller.world(key)
-    if (world) this.#poller.follow(key, this.#controller.following(world))
+    if (world) this.#poller.follow(key, this.#controller.pollAssignmentOf(world))
     return world
   }
 

@@ -25,9 +25,9 @@ import { assessConditions } from '../reporting/testnet-conditions.ts'
 import type { StoredTestnet, TestnetPlan, TestnetWorld, ValidTestnet } from '../world.ts'
 import { type Blueprint, Blueprints } from './blueprint.ts'
 import { type ObjectChanges, planChanges } from './changes.ts'
-import { specDigest, waitsWithTemplates } from './experiment-hold.ts'
 import { addressesOf } from './exposure.ts'
 import { awaitedGroups, nextJoinMs } from './joining.ts'
+import { specDigest, waitsWithTemplates } from './locked-specs.ts'
 import { type Rollout, rollOut } from './rollout.ts'
 
 /**
@@ -177,7 +177,7 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
   const nodes = countNodes(seen)
   const conditions = assessConditions({
     provision: {
-      hold: holdOf(world, blueprint),
+      specLock: lockWithWaitingChanges(world, blueprint),
       suspended: spec.suspend,
       withoutStorage: blueprint.groups.filter(({ keepsData }) => !keepsData).map(({ name }) => name),
       isAttached: world.attachment !== undefined,
@@ -195,14 +195,14 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
     generation: metadata.generation ?? 0,
     now,
   })
-  const { testnet, hold, pods } = world
+  const { testnet, specLock, pods } = world
   const { blockIntervalMs } = seen
   return withProgress(
     {
       testnet,
       conditions,
       causes,
-      experiment: hold?.experiment,
+      experiment: specLock?.experiment,
       pods: pods.length,
       readyNodes: nodes.ready,
       blockIntervalMs,
@@ -212,10 +212,14 @@ function conditionsOf(world: TestnetWorld, { blueprint, seen, rollout, changes }
 }
 
 /** Returns the condition that names the nodes of other builds, if there are any. */
-function buildConditions({ testnet, rounds, hold }: TestnetWorld, build: string | undefined, now: number): Condition[] {
+function buildConditions(
+  { testnet, rounds, specLock }: TestnetWorld,
+  build: string | undefined,
+  now: number,
+): Condition[] {
   const { metadata, spec, status } = testnet
   // The condition stays as it is during an experiment, because a fault may run another build for a while.
-  if (hold) return status?.conditions?.filter(({ type }) => type === SAME_BUILD) ?? []
+  if (specLock) return status?.conditions?.filter(({ type }) => type === SAME_BUILD) ?? []
   // The earlier round counts too, because a single request may be lost.
   const nodes = [...rounds.latest].flatMap(([name, answer]) => answer.status ?? rounds.earlier.get(name)?.status ?? [])
   const others = nodesOfOtherBuilds(metadata, spec, nodes, build)
@@ -230,11 +234,11 @@ function buildConditions({ testnet, rounds, hold }: TestnetWorld, build: string 
 }
 
 /** Returns the running experiment with all changes that must wait for its end, or undefined if no change waits. */
-function holdOf(world: TestnetWorld, blueprint: Blueprint): TestnetWorld['hold'] {
-  if (!world.hold) return undefined
+function lockWithWaitingChanges(world: TestnetWorld, blueprint: Blueprint): TestnetWorld['specLock'] {
+  if (!world.specLock) return undefined
   const ofOperator = waitsWithTemplates(world, blueprint) ? ['new image or settings of the operator'] : []
-  const changes = [...world.hold.changes, ...ofOperator]
-  return changes.length > 0 ? { ...world.hold, changes } : undefined
+  const changes = [...world.specLock.changes, ...ofOperator]
+  return changes.length > 0 ? { ...world.specLock, changes } : undefined
 }
 
 /** Returns the plan with the status if that is worth a write now, and otherwise with the time at which it will be. */

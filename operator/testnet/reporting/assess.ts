@@ -67,7 +67,7 @@ export function assess(world: TestnetWorld, { groups, owner, expanded }: Bluepri
         isService: isService(group),
         replicas: nodes.length,
         // A template that waits for the end of an experiment does not begin a rollout.
-        template: (world.hold && set?.metadata.annotations?.[TEMPLATE_ANNOTATION]) ?? group.template,
+        template: (world.specLock && set?.metadata.annotations?.[TEMPLATE_ANNOTATION]) ?? group.template,
         stored: set,
         pods: set ? podsOf(set, pods) : noPods,
         ready: nodes.filter(node => readyNodes.has(node.name)).length,

@@ -2,7 +2,7 @@
 import { type Condition, type TestnetCondition, testnetConditions } from '../../../api/cluster/conditions.ts'
 import type { TestnetStatus } from '../../../api/cluster/status.ts'
 import { listed } from '../../../foundation/text/listed.ts'
-import { EXPERIMENT_RUNNING } from '../planning/experiment-hold.ts'
+import { EXPERIMENT_RUNNING } from '../planning/locked-specs.ts'
 import type { Notice } from '../world.ts'
 
 /** These reasons are part of every start and every change, so they are not worth a warning. */

@@ -6,7 +6,7 @@ import type { Condition } from '../../../api/cluster/conditions.ts'
 import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { type ObjectProgress, progressCondition, progressConditions } from '../../runtime/progress.ts'
-import { EXPERIMENT_RUNNING } from '../planning/experiment-hold.ts'
+import { EXPERIMENT_RUNNING } from '../planning/locked-specs.ts'
 import type { StoredTestnet } from '../world.ts'
 import type { Cause } from './causes.ts'
 

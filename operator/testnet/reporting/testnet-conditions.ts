@@ -6,7 +6,7 @@ import { pluralIs } from '../../../foundation/text/format.ts'
 import { type ChainTerms, healthy, networkConditions } from '../../../testnet/state/convergence.ts'
 import { type ConditionContent, withConditions } from '../../runtime/conditions.ts'
 import type { PollAnswers } from '../observing/answers.ts'
-import { EXPERIMENT_RUNNING } from '../planning/experiment-hold.ts'
+import { EXPERIMENT_RUNNING } from '../planning/locked-specs.ts'
 import type { RolloutProgress } from '../planning/rollout.ts'
 import type { TestnetWorld } from '../world.ts'
 import type { Cause } from './causes.ts'
@@ -15,7 +15,7 @@ import { connectionFix } from './connection-fix.ts'
 /** The facts from which the condition `Provisioned` is computed. */
 export interface Provision {
   /** The experiment for which changes wait; undefined when none do. */
-  readonly hold?: TestnetWorld['hold']
+  readonly specLock?: TestnetWorld['specLock']
   readonly suspended: boolean
   /** Whether its pods only observe those of others. */
   readonly isAttached?: boolean
@@ -42,11 +42,12 @@ const yes = (reason: string, message: string): ConditionContent => ({ status: 'T
 
 /** Returns the condition `Provisioned`: every object is applied, and every pod has the wanted revision and is ready. */
 export function provisioned(provision: Provision): ConditionContent {
-  const { hold, suspended, blocked, causes, rollout, pods, desired, ready, waiting, remark } = provision
+  const { specLock, suspended, blocked, causes, rollout, pods, desired, ready, waiting, remark } = provision
   if (blocked) return no(blocked.reason, blocked.message)
   const [cause, ...others] = causes
   const trouble = cause && causeText(cause, others, pods)
-  if (hold) return no(EXPERIMENT_RUNNING, `${holdText(hold)}${trouble ? `. ${cause.reason}: ${trouble}` : ''}`)
+  if (specLock)
+    return no(EXPERIMENT_RUNNING, `${specLockText(specLock)}${trouble ? `. ${cause.reason}: ${trouble}` : ''}`)
   if (suspended)
     return cause?.reason === 'AdmissionRefused' || cause?.reason === 'QuotaExceeded'
       ? no(cause.reason, trouble ?? '')
@@ -69,7 +70,7 @@ export function provisioned(provision: Provision): ConditionContent {
   return yes('AllReady', `${pluralIs(desired, 'node')} ready${remark && `; ${remark}`}`)
 }
 
-function holdText({ experiment, until, changes }: NonNullable<Provision['hold']>): string {
+function specLockText({ experiment, until, changes }: NonNullable<Provision['specLock']>): string {
   const end = new Date(until).toISOString()
   return `${listFirstFew(changes)}: waits until experiment ${experiment} is over, at ${end} at the latest. To change the testnet now, abort the experiment: \`kubectl trellis chaos abort ${experiment}\``
 }

@@ -3,7 +3,7 @@
 
 import { valuesOf } from '../../../api/experiment/vary.ts'
 import type { Verdict } from '../../../api/results/verdict.ts'
-import { type ComparedRun, type Comparison, worst } from '../../../api/results/verdict.ts'
+import { type ComparedRun, type SuiteResult, worst } from '../../../api/results/verdict.ts'
 import { runsOf } from '../../../chaos/experiment/document.ts'
 import { type ChaosExperiment, isSeries } from '../../../chaos/experiment/schema.ts'
 import { compare } from '../../../chaos/report/comparison.ts'
@@ -180,7 +180,7 @@ export async function compareRuns(
   judgeRun: (recording: Recording, number: number) => RunResult | Promise<RunResult>,
   progress: StepListener,
   signal: AbortSignal,
-): Promise<Comparison | undefined> {
+): Promise<SuiteResult | undefined> {
   const { valid } = checkStoredExperiment(series)
   if (!valid || !isSeries(valid)) return undefined
   const variants = runsOf(documentOf(valid))
@@ -196,6 +196,6 @@ export async function compareRuns(
   // The oldest runs of a long series are deleted; its status still counts their results.
   const notMade = variants.length * (valid.spec.repeat ?? 1) - (series.status?.runs?.made ?? runs.length)
   const about = { experiment: series.metadata.name, testnet: valid.spec.testnet }
-  const comparison = compare({ ...about, combinations: runs.length + notMade }, runs)
-  return { ...comparison, result: worst(comparison.result, resultInStatus(series).verdict.result) }
+  const suiteResult = compare({ ...about, combinations: runs.length + notMade }, runs)
+  return { ...suiteResult, result: worst(suiteResult.result, resultInStatus(series).verdict.result) }
 }

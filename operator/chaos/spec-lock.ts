@@ -1,13 +1,13 @@
-// A running experiment *holds* its testnets: changes to their specs wait until the run is over.
+// A running experiment *locks* the specs of its testnets: changes to them wait until the run is over.
 import { experimentStatusSchema } from '../../api/cluster/status.ts'
 import { withReadableStatus } from '../stored-document.ts'
-import type { ExperimentHold } from '../testnet/world.ts'
+import type { SpecLock } from '../testnet/world.ts'
 import { GONE_WITHIN_MS } from './deadlines.ts'
 import { isRunning } from './run.ts'
 import type { StoredExperiment } from './stored-experiment.ts'
 
-/** Returns the hold on the named testnet of the run; undefined for an experiment that does not run. */
-export function holdBy(stored: StoredExperiment, name: string): ExperimentHold | undefined {
+/** Returns the experiment's lock on the spec of the testnet `name`, or undefined if the experiment is not running. */
+export function specLockOf(stored: StoredExperiment, name: string): SpecLock | undefined {
   if (stored.metadata.deletionTimestamp || !isRunning(stored)) return undefined
   const { plan } = withReadableStatus(stored, experimentStatusSchema).status ?? {}
   if (!plan?.testnet) return undefined

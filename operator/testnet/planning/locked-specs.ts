@@ -8,14 +8,14 @@ import { TEMPLATE_ANNOTATION } from '../../build/revision.ts'
 import { digest } from '../../runtime/drift.ts'
 import { resources } from '../../runtime/resource.ts'
 import { checkStored } from '../stored-testnet.ts'
-import type { ExperimentHold, TestnetWorld, ValidTestnet } from '../world.ts'
+import type { SpecLock, TestnetWorld, ValidTestnet } from '../world.ts'
 import type { Blueprint } from './blueprint.ts'
 
 type Spec = Testnet['spec']
 
 /** The condition `Provisioned` has this reason while changes wait. */
 export const EXPERIMENT_RUNNING = 'ExperimentRunning'
-/** This many held specs are cached, because a blueprint is cached by the identity of its spec. */
+/** This many locked specs are cached, because a blueprint is cached by the identity of its spec. */
 const MAX_CACHED = 256
 /** The digests of this many specs are remembered, over all Testnets. */
 const MAX_SEEN = 4_096
@@ -25,7 +25,7 @@ const digests = new WeakMap<Spec, string>()
 export const specDigest = (spec: Spec): string =>
   digests.getOrInsertComputed(spec, () => digest({ ...spec, ttl: undefined }))
 
-interface HeldSpec {
+interface LockedSpec {
   /** The spec that the Testnet has now. */
   readonly wanted: Spec
   /** The spec for which the run was planned, as JSON. It is empty if the plan does not have it. */
@@ -36,9 +36,9 @@ interface HeldSpec {
   readonly changes: readonly string[]
 }
 
-/** Chooses the spec that the operator applies to each Testnet: the current one, or the one that an experiment holds. */
-export class HeldSpecs {
-  readonly #cache = new RecentMap<string, HeldSpec>(MAX_CACHED)
+/** Chooses the spec that the operator applies to each Testnet: the current one, or the one that an experiment has locked. */
+export class LockedSpecs {
+  readonly #cache = new RecentMap<string, LockedSpec>(MAX_CACHED)
   /** The specs that Testnets have really had, by uid and digest. */
   readonly #seen = new RecentMap<string, true>(MAX_SEEN)
 
@@ -46,22 +46,22 @@ export class HeldSpecs {
    * Returns the testnet as the experiment expects it, and the changes that wait. `now` is in milliseconds since the
    * epoch.
    */
-  hold(
+  choose(
     testnet: ValidTestnet,
-    experiment: ExperimentHold | undefined,
+    experiment: SpecLock | undefined,
     now: number,
-  ): Pick<TestnetWorld, 'testnet' | 'hold'> {
+  ): Pick<TestnetWorld, 'testnet' | 'specLock'> {
     this.#seen.set(`${testnet.metadata.uid} ${specDigest(testnet.spec)}`, true)
     // Another testnet may have taken the name of a deleted one.
     if (!experiment || now >= experiment.until || experiment.testnet.uid !== testnet.metadata.uid)
-      return { testnet, hold: undefined }
+      return { testnet, specLock: undefined }
     const { spec, changes } = this.#specOf(testnet, experiment.testnet.spec)
     const { experiment: name, until } = experiment
-    return { testnet: { ...testnet, spec }, hold: { experiment: name, until, changes } }
+    return { testnet: { ...testnet, spec }, specLock: { experiment: name, until, changes } }
   }
 
   /** Returns the spec to apply during a run that was planned for the JSON spec `planned`, and the changes that wait. */
-  #specOf(testnet: ValidTestnet, planned = ''): Pick<HeldSpec, 'spec' | 'changes'> {
+  #specOf(testnet: ValidTestnet, planned = ''): Pick<LockedSpec, 'spec' | 'changes'> {
     const { uid = '' } = testnet.metadata
     const wanted = testnet.spec
     const cached = this.#cache.get(uid)
@@ -74,9 +74,9 @@ export class HeldSpecs {
     // A new `ttl` applies immediately, even during an experiment.
     const kept = before && wasReal(before) && { ...before, ttl: wanted.ttl }
     const changes = kept ? changesBetween(kept, wanted) : []
-    const held = { wanted, planned, spec: kept && changes.length > 0 ? kept : wanted, changes }
-    this.#cache.set(uid, held)
-    return held
+    const locked = { wanted, planned, spec: kept && changes.length > 0 ? kept : wanted, changes }
+    this.#cache.set(uid, locked)
+    return locked
   }
 }
 
@@ -105,8 +105,8 @@ function changesBetween(before: Spec, after: Spec): string[] {
  * Returns whether new pod templates must wait for an experiment. An operator with another version or image would
  * otherwise restart nodes whose Testnet has not changed.
  */
-export function waitsWithTemplates({ hold, stored, testnet }: TestnetWorld, { groups }: Blueprint): boolean {
-  if (!hold) return false
+export function waitsWithTemplates({ specLock, stored, testnet }: TestnetWorld, { groups }: Blueprint): boolean {
+  if (!specLock) return false
   return groups.some(({ name, template }) => {
     const set = stored.get(`${resources.statefulSets.plural}/${groupObject(testnet.metadata.name, name)}`)
     return set !== undefined && set.metadata.annotations?.[TEMPLATE_ANNOTATION] !== template

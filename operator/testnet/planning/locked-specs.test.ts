@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { FakeCluster, settings } from '../../../test/fixtures/operator/cluster.ts'
-import { HeldSpecs } from './experiment-hold.ts'
+import { LockedSpecs } from './locked-specs.ts'
 import { Planner } from './plan.ts'
 
 const boot = { name: 'b', role: 'bootstrap' }
@@ -130,8 +130,8 @@ describe('while an experiment runs', () => {
     const cluster = underExperiment()
     cluster.edit(spec(miners({ count: 5 })))
     tick(cluster)
-    const { hold } = new HeldSpecs().hold(cluster.testnet, cluster.experiment, cluster.now)
-    expect(hold?.changes).toEqual(['5 instead of 3 nodes in group m'])
+    const { specLock } = new LockedSpecs().choose(cluster.testnet, cluster.experiment, cluster.now)
+    expect(specLock?.changes).toEqual(['5 instead of 3 nodes in group m'])
   })
 
   test('a new testnet with the name of a deleted one gets its own spec', () => {
