@@ -7,7 +7,7 @@ import { QueryClientImpl as GovernanceQueries } from 'cosmjs-types/cosmos/gov/v1
 import { QueryClientImpl as SlashingQueries } from 'cosmjs-types/cosmos/slashing/v1beta1/query'
 import { QueryClientImpl as StakingQueries } from 'cosmjs-types/cosmos/staking/v1beta1/query'
 import { SIGNING_WINDOW } from '../../api/testnet/calendar.ts'
-import { apiTargetOf } from '../observer/api-target.ts'
+import { type ApiTarget, apiTargetOf } from '../observer/api-target.ts'
 import {
   type CalendarStudy,
   calendarPath,
@@ -27,8 +27,20 @@ const msOf = ({ seconds = 0n, nanos = 0 }: { seconds?: bigint; nanos?: number } 
 
 const lasting = (duration: Parameters<typeof msOf>[0]) => ({ lasts: exactDurationText(msOf(duration)) })
 
+/**
+ * Returns a transport that rejects an empty answer. An application without the SDK, such as CometBFT's kvstore, gives
+ * that answer to every query, and protobuf would decode it as a module whose parameters are all zero.
+ */
+const moduleTransport = (target: ApiTarget): ReturnType<typeof queryTransport> => ({
+  async request(service, method, data) {
+    const answer = await queryTransport(target).request(service, method, data)
+    if (answer.length === 0) throw new Error(`the answer to the query ${service}/${method} is empty`)
+    return answer
+  },
+})
+
 export const cosmosCalendar: CalendarStudy = async ({ client }, { startsAnew }) => {
-  const transport = queryTransport(apiTargetOf(client))
+  const transport = moduleTransport(apiTargetOf(client))
   const modules: Record<string, () => Promise<Record<string, unknown>>> = {
     async staking() {
       const { params } = await new StakingQueries(transport).Params()

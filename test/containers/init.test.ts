@@ -69,6 +69,8 @@ describe.skipIf('missing' in programs)('the file that `init` writes', () => {
     expect(written.code, written.stderr).toBe(0)
     for (const check of ['forks', 'state', 'validators', 'durability', 'wipe', 'workload'])
       expect(written.stdout).toMatch(new RegExp(`^${check} +● ok`, 'm'))
+    // The kvstore answers the queries of every module, but has none.
+    expect(written.stdout).not.toContain('the module')
 
     const faults = [
       '{ name: cut, duration: 5s, partition: { shape: halves } }',
