@@ -122,7 +122,7 @@ export function buildCommands(terminal: Terminal, setExit: SetExit): Command {
         )
     })
   for (const command of commandsIn(program)) {
-    // Subcommands that are made with .command() do not inherit these settings.
+    // Each subcommand gets its own --help, because it would inherit the program's, which is hidden.
     command.exitOverride().showSuggestionAfterError().showHelpAfterError('(see --help)')
     if (command !== program) command.helpOption('-h, --help', 'show this help').helpCommand(false)
     addExamples(command, terminal.program)

@@ -32,9 +32,9 @@ export class ProgressDisplay {
   }
 
   /**
-   * Replaces the progress text, which may have several lines. A log gets the text only if its last line is at least
-   * `intervalMs` old. If that line had the same `subject`, it must be half a minute old. `subject` is the part of the
-   * text whose change deserves a new line.
+   * Replaces the progress text, which may have several lines. A log gets the text only if `intervalMs` have passed
+   * since the last update that was logged, or at least half a minute if that update had the same `subject`. `subject`
+   * is the part of the text whose change deserves a new line.
    */
   update(text: string, intervalMs = this.#sink.intervalMs ?? PLAIN_INTERVAL_MS, subject = text): void {
     if (this.#sink.live) {

@@ -42,3 +42,21 @@ test('the paths of the command stay relative to the file of the testnet', () => 
   const client = "{ exec: { command: ['{node}', ./chain.mjs, '../{name}.toml'], status: [status] } }"
   expect(argumentsWith('protocol: exec', client, ['--new'])).toEqual(['/project/chain.mjs', '/a-0.toml', '--new'])
 })
+
+test('a service gets its own ports, and its variables stay for its sidecar to fill in', () => {
+  const text = `apiVersion: trellis.dev/v1alpha1
+kind: Testnet
+metadata: { name: t }
+spec:
+  chain: { protocol: cometbft }
+  groups: [{ name: a, role: miner }]
+  services: [{ name: indexer, uses: a-0, command: [index], ports: { api: 8000 } }]`
+  const testnet = parseDocuments(text, 't.yaml', [testnetKind])[0]!.value
+  const nodes = ['a-0', 'indexer'].map(name => ({
+    name,
+    address: { host: '127.0.0.9', p2p: 1, http: 2, admin: 3, client: clientPorts(expand(testnet))(name) },
+  }))
+  const record = { testnet, file: '/project/t.yaml', nodes } as TestnetRecord
+  const args = ['{port.api}', '{TRELLIS_RPC_URL}']
+  expect(otherArguments('/t', record, { args }).get('indexer')).toEqual(['8000', '{TRELLIS_RPC_URL}'])
+})

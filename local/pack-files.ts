@@ -15,7 +15,7 @@ export function packFiles(
       ...options,
       // The filter hides hard links from the library, because links are not unpacked from a saved testnet.
       filter: (_path, stats) => Boolean(Object.assign(stats, { nlink: 1 })),
-      // The option `strict` would also refuse special files.
+      // This is used instead of the option `strict`, which would also refuse special files.
       onwarn(code, message, data) {
         if (code === 'TAR_ENTRY_ERROR') throw data instanceof Error ? data : new Error(`${data.path}: ${message}`)
       },

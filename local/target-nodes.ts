@@ -39,7 +39,7 @@ export function localNodes({ folder, record, readLatest, stopsWithinMs }: Runnin
     const build = record.engine
       ? { release, image, args, keep }
       : { release, command, args: (release ?? args) && argumentsOf(name, { release, args }), keep }
-    // The duration of the fault begins when its last target has shut down.
+    // The end is moved by the time for a shutdown, because the fault's duration begins when its last target is down.
     return { ...options, build, until: options.until && options.until + stopsWithinMs }
   }
 

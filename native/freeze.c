@@ -18,7 +18,8 @@ static size_t pipe_count;
 /**
  * Has the kernel send SIGCONT to the process when this one ends. Returns false if there is no such process.
  *
- * When one end of a pipe closes, the owner of the other end gets a signal (fcntl(2)). Either end may close first, so it owns both.
+ * When one end of a pipe closes, the owner of the other end gets a signal (fcntl(2)). Either end may close first, so
+ * the stopped process is made the owner of both.
  * The kernel remembers the process and not its number, so the signal cannot reach a later process with the same pid.
  */
 static bool continue_at_exit(pid_t pid) {

@@ -318,6 +318,7 @@ export class Node {
       wrapTransport: factory => transports.wrap(factory),
       onIdentified: (connection, peer) => transports.identify(connection, peer),
       deny: peer => this.#parts?.network.peering.denies(peer) ?? false,
+      scoreOf: peer => this.#parts?.network.peering.scoreOf(peer) ?? 0,
       now: steadyNow,
     }
     const { stack, traversal, nat }: TraversingStack = config.nat

@@ -96,7 +96,7 @@ export async function concludeRun(
   }
 }
 
-/** Returns the verdict on a recording: that of the judge, unless its world has reported a worse one. */
+/** Returns the verdict on a recording: that of the judge, unless the recording reports a worse one. */
 export function judgeRecording(recording: Recording, progress: StepListener): RunResult {
   const { record, reported, seconds = 0, whyNoRecord } = recording
   if (!record && reported.soak)

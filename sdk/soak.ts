@@ -21,7 +21,7 @@ import { pruneRunFolders } from './run-folder/store.ts'
 /** Only the folders of the latest rounds are kept. A failed round is always among them, because it is the last. */
 const KEPT_ROUNDS = { ofEachResult: 3, bytes: 256 * 1024 ** 2 }
 
-/** Describes what a world provides for a soak test. It holds the testnet for all rounds. */
+/** Describes what this machine or a cluster provides for a soak test. It holds the testnet for all rounds. */
 export interface SoakWorld extends Pick<SoakSubject, 'world'>, Pick<RunDriver, 'record'> {
   /**
    * Writes the verdict so far into the soak test's folder. Returns the folder, or undefined if it cannot be written.
@@ -52,7 +52,7 @@ export async function runSoak(
       if (folder === undefined) throw new Error('the folder of the soak cannot be written')
       state = await runRound({ world, request, folder, progress, signal }, round, state)
     } catch (error) {
-      // Only the nodes know what their machines allow.
+      // Only a round's preflight shows whether the nodes' machines allow its fault. If not, later rounds skip it.
       const skipped = error instanceof PreflightFailed && round.fault && { [round.fault]: error.message }
       state = skipped ? { ...state, skipped: { ...state.skipped, ...skipped } } : { ...state, aborted: reasonOf(error) }
       if (state.last) continue

@@ -9,7 +9,7 @@ const real = { setImmediate: globalThis.setImmediate }
 /** Virtual time 0, milliseconds since the epoch: 2026-01-01T00:00:00Z. */
 export const EPOCH = 1_767_225_600_000
 
-/** The most events that are queued at a time. With a batch, few events cost a turn of the real event loop. */
+/** At most this many events are queued with `setImmediate` at a time. They share one turn of the real event loop. */
 const MAX_BATCH = 64
 /** The limit exceeds the nodes that a testnet can have. */
 const MAX_HOSTS = 10_000

@@ -14,7 +14,7 @@ export interface ProgramSpec extends Pick<Testnet['spec'], 'load'> {
   readonly chain: Pick<Testnet['spec']['chain'], 'protocol' | 'execution'>
 }
 
-/** A service has the sidecar of any program, whatever the nodes run. */
+/** A service always runs under a sidecar, like a client with the protocol `exec`, whatever the nodes run. */
 export const SERVICE_PROGRAM: ProgramSpec = { chain: { protocol: 'exec' } }
 
 /**

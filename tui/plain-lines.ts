@@ -1,7 +1,7 @@
 // `trellis watch --plain` prints a line whenever something changes, for pipes, log files and screen readers.
 import type { Feed, OnFeed } from '../sdk/watch/feed.ts'
 import { testnetKeyOf } from '../sdk/watch/picture.ts'
-import { update } from '../sdk/watch/state.ts'
+import { nodeEventLine, update } from '../sdk/watch/state.ts'
 import { type DashboardState, initialState } from './model/state.ts'
 import { type StateLine, stateLine } from './model/state-line.ts'
 
@@ -34,11 +34,9 @@ export async function printChanges({ testnet, feed, terminal, signal }: LinesOpt
       for (const report of event.reports) print(testnetKeyOf(report), stateLine({ report, experiments: [] }))
       if (event.reports.length === 0) print('', { key: event.note, text: event.note })
     }
-    if (event.kind === 'node-event') {
-      // Only some events of nodes get a line. If this one did, its line is now the newest.
-      const [line] = state.events
-      if (line && line.at === event.event.at && line.node === event.node)
-        terminal.out(`${new Date(line.at).toISOString()} ${line.node} ${line.text}`)
+    if (event.kind === 'node-event' && event.testnet === testnet) {
+      const line = nodeEventLine(state, event.node, event.event)
+      if (line) terminal.out(`${new Date(line.at).toISOString()} ${line.node} ${line.text}`)
     }
   })
   source.setFocus({ testnet, node: undefined, blocks: 0 })

@@ -32,6 +32,10 @@ test.each<[string, object, object?]>([
   ['load.limit.fees', paying, { load: { limit: { transactions: 5 } } }],
   ['', paying, { load: { limit: { fees: '5' } } }],
   ['', paying],
+  [
+    '',
+    { nodes: Array.from({ length: 70 }, (_, index) => ({ name: `n${index}`, url: `http://n${index}.example.com` })) },
+  ],
 ])('the refused field of attached nodes is "%s"', (field, group, spec) => {
   const checked = check(group, spec)
   expect('value' in checked ? '' : checked.violations.map(({ path }) => formatPath(path.slice(1))).join()).toBe(field)

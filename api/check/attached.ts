@@ -19,6 +19,7 @@ import {
 } from '../testnet/attached.ts'
 import { isProducer } from '../testnet/roles.ts'
 import { type Testnet, type TestnetGroup, testnetSpecSchema } from '../testnet/testnet.ts'
+import { checkAlarmSettings } from './clients/alarms.ts'
 import { checkClientApi } from './clients/client-api.ts'
 import { checkQuery } from './clients/exec.ts'
 import { checkTexts } from './clients/placeholders.ts'
@@ -312,7 +313,7 @@ function checkClient({ client }: TestnetGroup, spec: Spec): RuleViolation[] {
     ...checkTexts(['status'], exec.status, [...attachedPlaceholders, 'from']),
     ...checkTexts(['watch'], exec.watch, attachedPlaceholders),
   ]
-  return below(['client'], [...checkQuery(exec, spec), ...below(['exec'], own)])
+  return below(['client'], [...checkQuery(exec, spec), ...checkAlarmSettings(exec.alarms), ...below(['exec'], own)])
 }
 
 /** Checks that each command of a fault has the command that undoes it, and uses only known placeholders. */

@@ -1,6 +1,8 @@
 // Rules of a Testnet's network: regions, links, topology, and that every node can be found.
+
 import type { Path, RuleViolation } from '../parsing/errors.ts'
 import { didYouMean } from '../parsing/explain.ts'
+import { hasListedNodes } from '../testnet/attached.ts'
 import { places } from '../testnet/places.ts'
 import { hasCoordinates } from '../testnet/regions.ts'
 import { builtInSettings, mergeSettings } from '../testnet/settings.ts'
@@ -130,7 +132,8 @@ function checkTopology({ spec }: Testnet): RuleViolation[] {
     )
   if (shape === 'ring' && nodes < 3)
     violation('shape', `a ring needs 3 nodes, this testnet has ${nodes}${besides}`, 'add nodes or write `full`')
-  if ((shape === 'full' || shape === 'star') && nodes > MAX_STATIC_PEERS + 1) {
+  // Trellis gives no peers to nodes that somebody else has started.
+  if ((shape === 'full' || shape === 'star') && nodes > MAX_STATIC_PEERS + 1 && !hasListedNodes(spec)) {
     violation(
       'shape',
       `\`${shape}\` gives a node ${nodes - 1} static peers, more than ${MAX_STATIC_PEERS}`,

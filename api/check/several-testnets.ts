@@ -92,15 +92,18 @@ export function checkAmong(testnet: Testnet, all: readonly Testnet[] = [testnet]
   ]
 }
 
-/** Checks `dependsOn` and `bridges` as far as that is possible without the other testnets. */
-export const checkForeignFields = ({ spec }: Testnet): RuleViolation[] => [
-  ...when(
+/** Checks that only a Testnet with clients depends on other chains. */
+export const checkDependsOn = ({ spec }: Testnet): RuleViolation[] =>
+  when(
     spec.dependsOn && !runsClients(spec),
     ['spec', 'dependsOn'],
     'the built-in node uses no other chain',
     'remove it, or give the groups a `client`',
-  ),
-  ...(spec.bridges ?? []).flatMap((bridge, index) => [
+  )
+
+/** Checks the bridges of a Testnet, as far as that needs no other Testnet. */
+export const checkBridges = ({ spec }: Testnet): RuleViolation[] =>
+  (spec.bridges ?? []).flatMap((bridge, index) => [
     ...checkBridgeFields(bridge, ['spec', 'bridges', index]),
     ...when(
       [...spec.groups, ...(spec.services ?? [])].some(({ name }) => name === bridgeService(index)),
@@ -108,8 +111,7 @@ export const checkForeignFields = ({ spec }: Testnet): RuleViolation[] => [
       `needs the name \`${bridgeService(index)}\` for its pod`,
       'rename the group or the service that has it',
     ),
-  ]),
-]
+  ])
 
 /** Checks that a bridge has either `ibc`, or its own commands and requests to send and follow transfers. */
 function checkBridgeFields(bridge: BridgeSettings, path: Path): RuleViolation[] {

@@ -28,7 +28,7 @@ import { checkJoins } from './joins.ts'
 import { checkNetwork } from './network.ts'
 import { checkPeers } from './peers.ts'
 import { checkResolved } from './resolved.ts'
-import { checkForeignFields } from './several-testnets.ts'
+import { checkBridges, checkDependsOn } from './several-testnets.ts'
 import { checkVariations } from './variations.ts'
 
 /** Returns all violations of a Testnet that matches the schema. */
@@ -40,9 +40,8 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     const own = checkAttached(testnet)
     // The rules of a topology need the number of nodes.
     const ofTopology = groups.every(({ nodes }) => nodes) ? [checkNetwork, checkPeers] : []
-    return own.length > 0
-      ? own
-      : [checkGroups, ...ofTopology, checkProtocol, checkCalendar, checkReleases].flatMap(check => check(testnet))
+    const ofAnyTestnet = [checkProtocol, checkCalendar, checkReleases, checkBridges, checkScripts, checkPlatform]
+    return own.length > 0 ? own : [checkGroups, ...ofTopology, ...ofAnyTestnet].flatMap(check => check(testnet))
   }
   return [
     ...checkGroups(testnet),
@@ -64,7 +63,8 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkExecution(testnet),
     ...checkReleases(testnet),
     ...checkServiceSettings(testnet),
-    ...checkForeignFields(testnet),
+    ...checkDependsOn(testnet),
+    ...checkBridges(testnet),
     ...checkScripts(testnet),
     ...checkPlatform(testnet),
     ...checkVariations(testnet),

@@ -262,8 +262,8 @@ export const commandIn = (action: string[] | ApiRequest | undefined): string[] |
   Array.isArray(action) ? action : undefined
 
 /**
- * Returns the workload's requests `submit`, `lookup` and `read`, with the placeholders of one node filled in. Those of
- * a single transaction stay. `resolve` makes the paths in a command absolute.
+ * Returns the workload's requests `submit`, `lookup` and `read`, with the placeholders of one node filled in. The
+ * placeholders that differ for each transaction stay. `resolve` makes the paths in a command absolute.
  */
 export function walletRequestsOf(
   exec: ExecSettings,

@@ -62,8 +62,8 @@ export type PlaceholderValues = (name: string) => string | readonly string[] | u
 
 /**
  * Replaces the placeholders in a text, or in all texts of a document. Those without a value stay as they are. An item
- * of a list that has a repeating placeholder becomes one for each value, or two if it has a space, as between a flag
- * and its value.
+ * of a list that has a repeating placeholder is repeated for each value. Such an item is also split at its spaces, so
+ * `--peer {peer}` gives two items for each peer.
  * @param later the placeholders that a second call replaces, for which `{name}` and `{{name}}` have to stay
  */
 export function fill<T>(

@@ -195,8 +195,8 @@ function readingPart({ chain: { finality, promises }, client, problem }: PresetL
     Object.fromEntries(Object.entries(fields).filter(([, it]) => it !== undefined))
   const { api, status, watch, produce, submit, lookup, read } = isFields(client.exec) ? client.exec : ({} as Fields)
   const url = isFields(api) && typeof api.url === 'string' ? api.url.replace(/^https?:\/\/[^/]*/, '{url}') : undefined
-  // A preset that changes the validator set knows the validators by names that it has given them, so that field is
-  // dropped.
+  // A preset that changes the validator set knows the validators by names that it has given them, so
+  // `api.head.validators` is dropped.
   const changesSet = isFields(client.exec) && client.exec.validators !== undefined
   const head =
     isFields(api) && isFields(api.head)
@@ -207,7 +207,7 @@ function readingPart({ chain: { finality, promises }, client, problem }: PresetL
     status,
     watch,
   })
-  // Only requests are taken over. Commands would need the preset's own programs and files.
+  // `submit` is kept only if it is a request. A command would need the preset's own programs and files.
   if (mayWrite && isFields(submit)) Object.assign(exec, withoutUndefined({ submit, lookup, read }))
   // With `produce`, Trellis itself draws the producer of each block. The preset's promise `blocks: lottery` describes
   // that draw, so it does not hold for nodes that somebody else runs.

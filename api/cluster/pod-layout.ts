@@ -20,7 +20,7 @@ export const DATA_DIR = '/var/lib/trellis'
 export const POD_PORTS = { p2p: 17_400, websocket: 17_401, http: 17_402, admin: 17_403 } as const
 
 export interface PodLayout {
-  /** The folder that stands for that of the Testnet's file. It is `SCRIPTS_FOLDER` or lies below it. */
+  /** The folder in the pod that corresponds to the folder of the Testnet's file. It is `SCRIPTS_FOLDER` or below it. */
   readonly scripts?: string
   /** The processes that have a container of their own. Other commands of their `program` run there too. */
   readonly containers?: readonly { readonly process: string; readonly program?: string }[]

@@ -50,7 +50,7 @@ export const otherCommandSchema = z.object({
 })
 
 export interface PodActionOptions extends ActionOptions {
-  /** Another build that only the pod's next container runs. It has its own end, so it can outlast a halt. */
+  /** Another build that only the pod's next container runs. It has its own `until`, so it can outlast a halt. */
   readonly inNextContainer?: Pick<ActionOptions, 'build' | 'until'> | undefined
 }
 

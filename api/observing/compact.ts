@@ -1,5 +1,5 @@
 // The compact forms of a node's answers and of link rules, with which one runner can follow a thousand nodes (ADR 29).
-// Each says exactly what the plain form says. With the header, a node answers:
+// Each says exactly what the plain form says. If a request has the header `COMPACT_HEADER`, a node answers:
 //
 //   GET /status       packed (foundation/text/packed-text.ts). A long list of `validators.members` or
 //                     `consensus.missing` is replaced by its digest, and GET /v1/lists/DIGEST returns it.

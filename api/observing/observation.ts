@@ -10,7 +10,8 @@ import type { ProcessExit } from './node-exit.ts'
 export const MAX_CLIENT_PORTS = 64
 
 /**
- * This sender marks the event of a block whose arrival was not observed. Its `receivedAt` is when the client was asked.
+ * A `block` event has this value in `from` if the block's arrival was not observed. The event's `receivedAt` is then
+ * the time at which the client was queried.
  */
 export const UNSEEN = 'unseen'
 /** The sender in events of a client, which does not say which peer sent a block. */
@@ -297,8 +298,8 @@ export type NodeEvent = { readonly at: number } & (
   | { readonly kind: 'mesh'; readonly topic: string; readonly peers: readonly string[] }
   | { readonly kind: 'sync'; readonly state: 'started' | 'finished'; readonly height: number; readonly target: number }
   /**
-   * The node continues with the blocks above `height`, which is 0 when it abandoned the snapshot for `reason`. A
-   * sidecar has `skipped` those that its client has pruned, or imported faster than they can be read.
+   * The node continues with the blocks above `height`, which is 0 when it abandoned the snapshot for `reason`. With
+   * `skipped`, a sidecar has left out blocks that its client pruned, or imported faster than they can be read.
    */
   | {
       readonly kind: 'snapshot'

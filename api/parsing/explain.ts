@@ -8,7 +8,7 @@ import { unitFix } from './unit-fixes.ts'
 /** Returns the fix for a field or value that users may expect at `path` although it does not belong there. */
 export type FieldHint = (path: Path, value: unknown) => string | undefined
 
-/** Longer names are not compared: the cost of a distance grows with their product. */
+/** Longer names are not compared, because the cost of an edit distance grows with the product of the two lengths. */
 const MAX_COMPARED_CHARS = 64
 /** Lists of valid names longer than this are cut. */
 const MAX_LISTED_NAMES = 16

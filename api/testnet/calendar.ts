@@ -11,7 +11,7 @@ export const SIGNING_WINDOW = 'signing-window'
  * something to a verdict.
  */
 export const RETAINED_BLOCKS = 'retained-blocks'
-/** The wait before a jailed validator may return. A search asks for a return only if it is short. */
+/** The wait before a jailed validator may return. A search tests that return only if the wait is short. */
 export const JAIL_TIME = 'jail'
 const MAX_BLOCKS = 1_000_000_000
 

@@ -77,7 +77,7 @@ function withoutSecrets(config: WholeConfig): { plain: ConfigLayer; keys: Config
   // `client` has the accounts that send load. A node with an execution client has both kinds of keys.
   const { keys, client, launchSecrets, adminToken, load, ...open } = config
   const { accounts, ...openLoad } = load ?? {}
-  // With relays, the settings of the client have the accounts of other testnets.
+  // With relays to other testnets, `launch` contains their accounts, so it counts as a secret.
   const { launch, ...withoutLaunch } = open
   return {
     plain: { ...(open.testnetRelays ? withoutLaunch : open), ...(load && { load: openLoad }) },

@@ -133,7 +133,7 @@ export const calendarPlaceholders = (spec: PeriodsSpec): Record<string, string> 
     ]),
   )
 
-/** Returns the `client` of a group as it runs: with those settings, and with the values of its `{calendar.NAME}`. */
+/** Returns the `client` of a group with the settings that the calendar implies, and `{calendar.NAME}` filled in. */
 export function clientWithCalendar(spec: PeriodsSpec, client: ClientSettings): ClientSettings {
   const settings = clientWithPeriods(spec, client)
   const namesEntries = placeholdersIn(client).some(name => name.startsWith('calendar.'))

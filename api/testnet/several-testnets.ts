@@ -89,7 +89,7 @@ export const sharingProject = ({ spec: { compose }, others = [] }: Testnet): Tes
 export const orderTestnets = (all: readonly Testnet[]) =>
   dependencyOrder(new Map(all.map(each => [each.metadata.name, startsAfter(each)])))
 
-/** Returns the testnet and then the others of its file, each by itself. */
+/** Returns the testnet without its field `others`, followed by the other testnets of its file. */
 export const testnetsIn = <Document extends { readonly others?: readonly Document[] | undefined }>({
   others = [],
   ...first

@@ -1,5 +1,6 @@
 // The Testnet kind: describes the network to run.
-// The schema keeps units as text and layers separate; testnet turns a checked document into nodes.
+// The schema keeps values with units as text, and does not merge the layers of settings. testnet/expand.ts turns a
+// checked document into nodes.
 
 import { z } from 'zod'
 import { familyFields } from '../../clients/families/specs.ts'

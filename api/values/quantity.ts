@@ -67,7 +67,7 @@ const quantity = (
   const { min, max } = range
   const isOne = (amount: string | number): boolean => pattern.test(String(amount))
   return z
-    .union([z.int().min(0), z.string().max(MAX_UNIT_CHARS).regex(pattern, `expected ${title}`)], {
+    .union([z.int().min(0), z.string().max(MAX_UNIT_CHARS, { abort: true }).regex(pattern, `expected ${title}`)], {
       error: `expected ${title}`,
     })
     .refine(amount => !isOne(amount) || parse(amount) >= parse(min), `must be at least ${min}`)

@@ -112,7 +112,7 @@ const unit = (pattern: RegExp, parse: (text: string) => number, name: UnitName, 
   const title = `a ${name}`
   return z
     .string()
-    .max(MAX_UNIT_CHARS)
+    .max(MAX_UNIT_CHARS, { abort: true })
     .regex(pattern, `expected ${title}`)
     .refine(text => !min || !pattern.test(text) || parse(text) >= parse(min), `must be at least ${min}`)
     .refine(text => !max || !pattern.test(text) || parse(text) <= parse(max), `must be at most ${max}`)
@@ -132,7 +132,7 @@ export const longDuration = (range: Range = {}) => {
   const isValid = (text: string): boolean => longDurationPattern.test(text)
   return z
     .string()
-    .max(MAX_UNIT_CHARS)
+    .max(MAX_UNIT_CHARS, { abort: true })
     .regex(longDurationPattern, 'expected a duration')
     .refine(text => !isValid(text) || milliseconds(text) >= milliseconds(min), `must be at least ${min}`)
     .refine(text => !isValid(text) || milliseconds(text) <= milliseconds(max), `must be at most ${max}`)

@@ -86,7 +86,7 @@ export interface ProposalRequest {
 
 /** What came of an attempt to carry out a draft. */
 export type DraftStep =
-  /** The workload passes `raw` to `Wallet.submit` of any node. Those of one account go to one node, in their order. */
+  /** The workload passes `raw` to `Wallet.submit` of any node. One account's transactions go to one node, in order. */
   | { readonly kind: 'signed'; readonly id: string; readonly raw: string }
   /** A query or a simulation was made. */
   | { readonly kind: 'asked'; readonly failure?: string | undefined }
@@ -153,7 +153,10 @@ export interface TransactionGenerator {
    * and simulation with generated arguments is a draft, so that it is on the record.
    */
   propose(request: ProposalRequest): Promise<readonly Draft[]>
-  /** Signs or asks each draft, in order. They may come from a file, and not from `propose`. Returns a step for each. */
+  /**
+   * Signs each transaction and makes each query or simulation, in order. Returns a step for each draft. The drafts may
+   * come from a file instead of `propose`.
+   */
   carryOut(drafts: readonly Draft[]): Promise<readonly DraftStep[]>
   /** Returns each new outcome of a signed draft once, and learns from it. */
   outcomes(request: OutcomeRequest): Promise<readonly DraftOutcome[]>

@@ -123,6 +123,9 @@ export interface Wallet {
   results(block: BlockRef): Promise<BlockResults | null>
   /** Asks the node about blocks, and returns its whole answers. Returns null where Trellis knows nothing to ask. */
   survey?(request: SurveyRequest): Promise<SurveyResult | null>
-  /** Returns what the node made of the blocks of one height; none if it has executed none there, or cannot tell. */
+  /**
+   * Returns the node's results for the blocks that it executed or refused at one height. The list is empty if there
+   * are none, or if the node cannot tell.
+   */
   executed?(request: ExecutedRequest): Promise<readonly ExecutedBlock[]>
 }

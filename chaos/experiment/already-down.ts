@@ -32,8 +32,8 @@ const isFixed = (compiled: CompiledFault): boolean =>
  */
 export function findDownTargets(fault: CompiledFault, all: readonly CompiledFault[]): DownTarget[] {
   if (!actsOnProcesses(fault.traits)) return []
-  // These faults can be in the way. One that this fault waits for has ended by then. Another kill leaves no process to
-  // act on. Another pause only hinders a second pause, because a frozen process can still be ended.
+  // Only kills and pauses can be in the way, and not the fault that this one waits for. A kill leaves no process to
+  // act on. A pause only hinders a second pause, because a frozen process can still be ended.
   const others = all.filter(
     other =>
       other !== fault &&

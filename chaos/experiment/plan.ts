@@ -57,7 +57,7 @@ export interface PlannedSide {
 
 export interface PlannedFault {
   readonly name: string
-  /** Present when Trellis adds it to the faults of the file. */
+  /** Present if the file does not have this fault, and Trellis has added it. */
   readonly isImplied?: true
   readonly kind: FaultKind
   /** `testnet` and `finality` are present when the run has several testnets. */

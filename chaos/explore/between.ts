@@ -21,7 +21,8 @@ const BEGINS_BLOCKS = [0, 4] as const
 const MAX_STAGES = 6
 
 /**
- * Returns a stage for each fault of these kinds on what connects the testnet to those that it uses, in a random order.
+ * Returns up to `MAX_STAGES` stages in a random order. Each has one fault of these kinds, on a link or a service that
+ * connects the testnet to another one that it uses.
  */
 export function drawBetween(
   { uses = [], blockIntervalMs }: TestnetFacts,

@@ -43,8 +43,8 @@ const CONTROL_FAILURES = 2
 
 export type Confirmation =
   /**
-   * The failure is confirmed, and `run` has failed again. Its form has failed in `fails` out `of` its runs. That
-   * includes the first failure if that had the same form.
+   * The failure is confirmed, and `run` has failed again. Its form has run `of` times and failed `fails` times. Both
+   * counts include the first failure if that had the same form.
    */
   | { readonly run: TrialRun; readonly fails: number; readonly of: number }
   | { readonly why: string; readonly failsAnyway: boolean }

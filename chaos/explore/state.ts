@@ -60,7 +60,7 @@ export interface Confirmed extends UnconfirmedFailure {
    */
   isRepeatable?: boolean
   isShrunk: boolean
-  /** The present form has failed in `fails` out `of` its runs. */
+  /** The present form has run `of` times, and has failed in `fails` of those runs. */
   fails: number
   of: number
   /** The search has met this failure so many times. */

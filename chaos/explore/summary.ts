@@ -156,7 +156,7 @@ export function reportOf(saved: SearchState, { testnet, goals, cutShort, placeOf
   }
 }
 
-/** Returns whether the point's call is too rare to be awaited, such as one of a compaction. */
+/** Returns whether the search has given up on the point, because `MAX_TRIES` runs waited for its call in vain. */
 const isUnreached = ({ outcome, misses }: CrashPoint): boolean => !outcome && misses >= MAX_TRIES
 const reachable = ({ crashPoints = [] }: SearchState): CrashPoint[] => crashPoints.filter(point => !isUnreached(point))
 

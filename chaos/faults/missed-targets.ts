@@ -83,7 +83,7 @@ function bypassing(history: RunHistory, window: Window): string[] {
   // Missing counters prove nothing if a process was stopped meanwhile, because one that ends loses its counters.
   if (history.stops.some(stop => stop.from <= window.gone && stop.to >= from)) return []
   return history.nodes.flatMap(({ name: node, host }) => {
-    // The kernel knows a peer by its address.
+    // The counters of the kernel name a peer by its address, so the `host` of the node counts too.
     if (!compiled.targets.includes(node) || counted.has(node) || counted.has(host)) return []
     if (compiled.isOnServices) return `${node} had no traffic on its links; let it use the URLs in its variables`
     const text = `${node} received blocks, but not over the links of the fault; let it dial only \`{peers}\``

@@ -65,8 +65,9 @@ export class RoundLog {
 
   /**
    * Returns the block interval for a round in milliseconds, which is usually that of the testnet. A chain with one
-   * leader may make a block for each write, so under load its heads are further apart. There the interval is measured
-   * since a round at least `SPELL_MS` ago, at the slowest node, and counts if it is shorter.
+   * leader may make a block for each write, so under load the heads of its nodes differ by more blocks. For such a
+   * chain, the interval is also measured at the slowest node, over at least the last `SPELL_MS`. The shorter of the two
+   * intervals is returned.
    */
   #intervalUpTo(views: SampleRound['views']): number {
     const { blockIntervalMs, blocks } = this.#testnet

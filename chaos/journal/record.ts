@@ -81,6 +81,8 @@ export const MAX_READINGS = 400
 /** The most counters of one fault. A node that keeps restarting has many. */
 export const MAX_HOST_COUNTERS = 2_000
 const MAX_NOTES = 2_000
+/** A record has at most this many times in which events may be missing. */
+export const MAX_GAPS = 2_000
 export const MAX_LINKS = 20_000
 /** The length of `NodeStatus.recent`. */
 export const MAX_RECENT = 64
@@ -444,7 +446,7 @@ const nodeRecordSchema = z.object({
     .max(MAX_NODE_ERRORS)
     .optional(),
   /** Times in which events of a node may be missing. */
-  gaps: z.array(z.object({ node, from: millis, to: millis })).max(MAX_NOTES),
+  gaps: z.array(z.object({ node, from: millis, to: millis })).max(MAX_GAPS),
   workload: workloadSchema.optional(),
   /** The transactions with which this run has funded the accounts of the workload and of its generator. */
   funding: z.array(fundingSendSchema).max(MAX_FUNDING_SENDS).optional(),

@@ -34,7 +34,7 @@ interface EventType {
   readonly recurs: boolean
   /**
    * Returns the height in a node's report if the report shows this event. `finalized` is the highest final height when
-   * the wait began. It is absent for an event that only the samples show.
+   * the wait began. This function is absent for an event that only the samples show.
    */
   readonly heightIn?: (report: NodeEvent, node: RunNode, finalized: number) => number | undefined
   /**

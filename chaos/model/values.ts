@@ -85,7 +85,7 @@ export interface Experiment {
      * `lastsMs` is at least the time that such a fault took, or else from the last step.
      */
     readonly steps?: readonly { readonly lastsMs: number; readonly withinMs: number }[] | undefined
-    /** The limit of the file, or its default, where Trellis may raise it. */
+    /** The limit that the file asks for, or its default. Trellis may raise `withinMs` above it. */
     readonly askedMs?: number | undefined
     readonly samples: number
     readonly lostTransactions?: number | undefined

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
+import { MAX_GAPS } from '../journal/record.ts'
 import { type Recorder, startRecording } from './recorder.ts'
 
 const facts = healthyRun()
@@ -76,4 +77,15 @@ test('an alarm is recorded once with its longest report, and of a flood the firs
   expect(own.record.events[0]).toEqual({ node: 'a', event: alarm(0, 'x', 'stack') })
   const times = own.record.events.map(({ event }) => event.at).sort((a, b) => a - b)
   expect(times).toEqual([0, 1, 2, 3, 4, 5, 6, 7, 92, 93, 94, 95, 96, 97, 98, 99])
+})
+
+test('covers every gap in the events, however many there are', () => {
+  const own = recorder()
+  for (let count = 0; count < 3_000; count++) own.gap('a', count * 10_000, count * 10_000 + 1)
+  own.gap('b', 5, 6)
+  expect(own.record.gaps.length).toBeLessThanOrEqual(MAX_GAPS)
+  expect(own.record.gaps.slice(-2)).toMatchObject([
+    { node: 'a', to: 29_990_001 },
+    { node: 'b', from: 5, to: 6 },
+  ])
 })

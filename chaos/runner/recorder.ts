@@ -21,6 +21,7 @@ import {
   type Interruption,
   MAX_ERRORS_OF_NODE,
   MAX_EVENTS,
+  MAX_GAPS,
   MAX_NODE_ERRORS,
   MAX_RECENT,
   MAX_USAGE_SAMPLES,
@@ -278,17 +279,17 @@ export class Recorder {
   }
 
   /**
-   * Records a time in which events of the node may be missing, and merges it with an adjacent one. A node that has not
-   * joined has no gaps.
+   * Records a time in which events of the node may be missing, and merges it with an adjacent one. If room is short, the
+   * node's last gap grows instead, so that no missing event goes unnoticed. A node that has not joined has no gaps.
    */
   gap(node: string, from: number, to: number): void {
     if (this.newcomers.isAwaited(node)) return
     const { gaps } = this.#observed
     const replaces = gaps.findLastIndex(gap => gap.node === node)
     const last = gaps[replaces]
-    if (last && from <= last.to + 1_000) {
+    if (last && (from <= last.to + 1_000 || gaps.length >= MAX_GAPS - this.record.testnet.nodes.length)) {
       if (to > last.to) this.#observe({ kind: 'gap', gap: { ...last, to }, replaces })
-    } else if (gaps.length < MAX_NOTES) this.#observe({ kind: 'gap', gap: { node, from: Math.min(from, to), to } })
+    } else if (gaps.length < MAX_GAPS) this.#observe({ kind: 'gap', gap: { node, from: Math.min(from, to), to } })
   }
 
   /**

@@ -68,13 +68,17 @@ export function faultDueIn(state: SoakState, leftMs: number): MildFaultName | un
   // The other faults rotate. Jumps take some of the turns, so that the rotation alone could skip a fault forever. One
   // that has never run therefore goes first. A change of validators is counted by its stage `leave`.
   const timesOf = (name: MildFaultName): number => state.faults[name === 'change of validators' ? 'leave' : name] ?? -1
-  const open = others.filter(name => !skipped[name])
+  const open = others.filter(name => !skipped[name] && !(name === 'change of validators' && hasJoinedOrLeft(state)))
   return open.find(name => timesOf(name) < 0) ?? open[turn % open.length]
 }
 
 /** Returns the weight that the Testnet gives the spare node. */
 export const writtenWeightOf = ({ testnet, spareNode }: SoakState): number =>
   testnet.nodes.find(({ name }) => name === spareNode)?.weight ?? 0
+
+/** Tells whether the spare node has joined or left the validator set since the start. */
+const hasJoinedOrLeft = (state: SoakState): boolean =>
+  state.spareWeight !== undefined && Math.sign(state.spareWeight) !== Math.sign(writtenWeightOf(state))
 
 const isOutOfSet = (state: SoakState): boolean => writtenWeightOf(state) > 0 && state.spareWeight === 0
 
@@ -113,14 +117,10 @@ export function draftRound(name: MildFaultName, state: SoakState, seed: string, 
   }
 }
 
-/**
- * Returns changes of the validator set in stages, after which the set is as in the file again. It returns none if the
- * spare node has joined or left the set since the start.
- */
+/** Returns changes of the validator set in stages, after which the set is as in the file again. */
 function changesOf(state: SoakState, node: string): WrittenFault[] {
-  const { testnet, spareWeight } = state
+  const { testnet } = state
   const written = writtenWeightOf(state)
-  if (spareWeight !== undefined && Math.sign(spareWeight) !== Math.sign(written)) return []
   const hasWeights = testnet.validatorChanges?.includes('weight')
   const usual = askedWeight({ change: 'join' }, node, testnet)
   const heavier = hasWeights ? [{ change: 'weight', weight: usual + 1 } as const] : []

@@ -82,3 +82,19 @@ test.each(['kill', 'pause'] as const)(
     expect(model.until).toBe(25_000)
   },
 )
+
+test('starts a node with the release of a kill that has ended before another kill', async () => {
+  const starts: unknown[] = []
+  const act: ActOnNodes = async (_node, action, options) => {
+    if (action !== 'kill') starts.push(options?.build?.release ?? action)
+    return { pid: 1 }
+  }
+  const processes = new Processes(act, () => 0)
+  await processes.kill('n', 1)
+  await processes.kill('n', 2)
+  await processes.revive('n', 1, 'previous')
+  await processes.revive('n', 2)
+  await processes.kill('n', 3)
+  await processes.revive('n', 3)
+  expect(starts).toEqual(['previous', 'revive'])
+})

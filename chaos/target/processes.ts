@@ -6,10 +6,12 @@ import { type ActionOptions, noProcess, type OtherBuild, type ProcessAct } from 
 import type { ReleaseName } from '../../api/testnet/releases.ts'
 import type { ActOnNodes } from './target.ts'
 
-interface Holds {
+interface FaultsInForce {
   /** `kills` and `pauses` list the times at which the supervisor ends the kills and pauses that are in force. */
   readonly kills: number[]
   readonly pauses: number[]
+  /** A lifted kill has asked for this release. The node starts with it once no other kill keeps it down. */
+  release?: ReleaseName | undefined
   /** Resolves when the current change of the node is done. */
   running: Promise<void>
 }
@@ -17,7 +19,7 @@ interface Holds {
 export class Processes {
   readonly #act: ActOnNodes
   readonly #now: () => number
-  readonly #holds = new Map<string, Holds>()
+  readonly #inForce = new Map<string, FaultsInForce>()
 
   constructor(act: ActOnNodes, now: () => number) {
     this.#now = now
@@ -33,10 +35,13 @@ export class Processes {
     })
   }
 
-  /** Lifts the kill with this end. With a `release`, the node starts with that one and keeps it. */
-  revive(node: string, until: number, release?: ReleaseName): Promise<void> {
-    return this.#enqueue(node, async ({ kills, pauses }) => {
+  /** Lifts the kill with this end. If a release is `asked`, the node starts with that one and keeps it. */
+  revive(node: string, until: number, asked?: ReleaseName): Promise<void> {
+    return this.#enqueue(node, async faults => {
+      const { kills, pauses } = faults
+      const release = asked ?? faults.release
       remove(kills, until)
+      faults.release = kills.length > 0 ? release : undefined
       if (kills.length > 0) return
       await (release ? this.#act(node, 'restart', { build: { release, keep: true } }) : this.#act(node, 'revive'))
       if (pauses.length > 0) await this.#act(node, 'pause', { until: Math.max(...pauses) })
@@ -124,19 +129,19 @@ export class Processes {
     return () => until + (this.#now() - askedAt)
   }
 
-  #holdsOf(node: string): Holds {
-    const known = this.#holds.get(node)
+  #faultsOn(node: string): FaultsInForce {
+    const known = this.#inForce.get(node)
     if (known) return known
-    const holds: Holds = { kills: [], pauses: [], running: Promise.resolve() }
-    this.#holds.set(node, holds)
-    return holds
+    const faults: FaultsInForce = { kills: [], pauses: [], running: Promise.resolve() }
+    this.#inForce.set(node, faults)
+    return faults
   }
 
   /** Runs the change after the node's earlier changes are done. */
-  async #enqueue<T>(node: string, change: (holds: Holds) => Promise<T>): Promise<T> {
-    const holds = this.#holdsOf(node)
-    const done = holds.running.then(() => change(holds))
-    holds.running = done.then(
+  async #enqueue<T>(node: string, change: (faults: FaultsInForce) => Promise<T>): Promise<T> {
+    const faults = this.#faultsOn(node)
+    const done = faults.running.then(() => change(faults))
+    faults.running = done.then(
       () => {},
       () => {},
     )

@@ -63,7 +63,7 @@ export interface Excuse extends TimeSpan {
  */
 export type Premise = 'calm' | 'start' | 'disk' | 'chain' | 'threads'
 
-/** What the end of a process takes for granted if nothing says why it ended, as when only its new pid shows it. */
+/** What the end of a process takes for granted, unless its report shows a memory error or a race. */
 export const crashPremises: readonly Premise[] = ['start', 'threads']
 
 /**
@@ -79,7 +79,7 @@ const listExcuses = oncePerHistory((history): Excuse[] => [
   ...unknownCommands(history),
   ...endedWrappers(history),
   ...failpointRestarts(history),
-  ...listServiceExcuses(history),
+  ...missingServices(history),
   ...rateLimits(history),
   ...missedJumps(history),
 ])
@@ -236,7 +236,7 @@ function endedWrappers({ record, stops }: RunHistory): Excuse[] {
  * Returns excuses for what faults on services may have done to nodes. A node need not work without its signer or its
  * database, and must recover only if that service comes back with its data.
  */
-function missingServices(history: RunHistory): Excuse[] {
+const missingServices = oncePerHistory((history): Excuse[] => {
   const { record, compiled, names } = history
   return record.windows.flatMap(({ fault, targets, plannedStart: from, endedAt }) => {
     const needing = nodesNeeding(record.testnet, targets)
@@ -262,13 +262,11 @@ function missingServices(history: RunHistory): Excuse[] {
       return { node, from, to, harm, doubt: 'missing-data', text }
     })
   })
-}
+})
 
-/** Returns the times in which a node may only have waited for a service that a fault had hit. */
+/** Returns the times in which a node may have waited for a service that a fault had hit. */
 export const serviceWaitsOf = (history: RunHistory, node: string): Excuse[] =>
-  listServiceExcuses(history).filter(excuse => excuse.node === node && excuse.harm === 'wait')
-
-const listServiceExcuses = oncePerHistory(missingServices)
+  missingServices(history).filter(excuse => excuse.node === node)
 
 /**
  * Returns excuses for the silences and the refused readings of nodes that applied a rate limit to Trellis' requests.

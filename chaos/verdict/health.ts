@@ -87,8 +87,8 @@ function ordinaryDelays({ windows, record: { testnet } }: RunHistory): FaultWind
  * only when that ends. But where an answer may need a leader, a node must answer only while it is healthy.
  */
 export const answersOwed = oncePerHistory(history =>
-  // Without link rules, the user's commands make the cuts, and they may cut a node from its observer too. In the other
-  // case, each cut shrinks to its last millisecond, so that only the recovery from it is left out.
+  // Without link rules, the user's commands make the cuts, and they may cut a node from its observer too. With link
+  // rules and no leader, each cut shrinks to its last millisecond, so that only the recovery from it is left out.
   mayHaveLeader(history.record.testnet) || !can(history.record.testnet, 'linkRules')
     ? healthOf(history)
     : undisturbedTimes(history, cuts => cuts.map(({ to }) => ({ from: to - 1, to }))),

@@ -107,8 +107,8 @@ export class SendingAccount {
     place: Pick<PendingTransaction, 'node' | 'startedAt' | 'sentAt'>,
   ): SentTransaction[] {
     const sent = answers.filter(answer => answer.kind === 'send')
-    // Refused transactions at the end of the call leave their cursors free. A refused one before the last that may have
-    // arrived counts as pending, because that later transaction builds on it.
+    // Refused transactions at the end of the call leave their cursors free. A refused transaction counts as pending
+    // if a later one of the call may have arrived, because that later one builds on it.
     const taken = sent.findLastIndex(({ outcome }) => outcome !== 'failed') + 1
     // Something was refused or not sent, and nothing is pending. Our cursor may be wrong, so it is read again.
     if (taken < answers.length && this.pending + taken === 0) this.checkedAt = Number.NEGATIVE_INFINITY

@@ -54,7 +54,7 @@ interface BlockReaderParts {
 export const hasBlock = ({ chain }: ReadNode, { hash, height }: BlockRef): boolean =>
   height <= chain.height && (hashAt(chain, height) ?? hash) === hash
 
-/** Returns the commitments of a reading, unless they are the last that were taken for the block. */
+/** Returns the commitments of a reading, unless they equal those that were last recorded for the block. */
 function takeNewCommitments(block: FollowedBlock, { commitments }: BlockResults): Pick<BlockResults, 'commitments'> {
   const digest = commitments && digestOf('sha1', JSON.stringify(commitments))
   if (!digest || digest === block.commitmentsDigest) return {}

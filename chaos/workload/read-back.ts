@@ -1,7 +1,8 @@
 // Chooses the written keys that a node reads back during the run. Pure.
 //
 // The wallet's own keys are read again and again anyway. Any other key is read once its write is so old that the node
-// must show it. One node reads it in any case, and the others as far as their share of the reads allows.
+// must show it. The first node reads up to `VISIT.keys` such keys in a visit, and the other nodes repeat those reads as
+// far as their share allows.
 //
 // A *key* is an entry of the chain's state, such as a balance. A *visit* is one round of queries to a node (reader.ts).
 

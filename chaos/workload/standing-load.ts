@@ -27,7 +27,7 @@ const WARN_EVERY_MS = 30_000
 export interface StandingLoadParts {
   /** Returns the wallet with the accounts of this node's share. */
   readonly wallet: () => Wallet
-  /** This number tells the node from the other senders, if transactions need no account. */
+  /** This number distinguishes the node from the other senders, if transactions need no account. */
   readonly index?: number
   readonly rate: number
   readonly payloadBytes: number

@@ -95,7 +95,7 @@ function cutOf({ phase, faults, heads, views }: RunProgress): FaultProgress | un
   const cuts = faults.filter(({ sides }) => sides.length > 1)
   return (
     cuts.find(({ state }) => state === 'active' || state === 'lifting') ??
-    (phase === 'heal' && chainsOf(heads).length > 1 ? cuts.find(({ state }) => state === 'over') : undefined)
+    (phase === 'heal' && chainsOf(heads).length > 1 ? cuts.findLast(({ state }) => state === 'over') : undefined)
   )
 }
 

@@ -18,6 +18,27 @@ const INVALID_REQUEST = -32600
 
 const answersSchema = z.compile(z.array(rpcAnswerSchema.extend({ id: z.int().nullish() })))
 
+/**
+ * Returns the length of the parameters as JSON, without serializing them a second time. Their values are base64, hex,
+ * numbers and paths, which need no escapes.
+ */
+function charsOf(params: object): number {
+  let chars = '{}'.length
+  for (const [name, value] of Object.entries(params)) chars += name.length + String(value).length + '"":"",'.length
+  return chars
+}
+
+/** Returns the parameters of the first calls that fit into one request. The first call is taken even if it is too long. */
+export function firstBatchOf(all: readonly object[], maxCalls: number): readonly object[] {
+  const batch = all.slice(0, maxCalls)
+  let chars = 0
+  for (const [index, params] of batch.entries()) {
+    chars += charsOf(params)
+    if (chars > MAX_PARAMS_CHARS) return batch.slice(0, Math.max(1, index))
+  }
+  return batch
+}
+
 export class CometbftCalls {
   readonly target: ApiTarget
   /** One request has at most this many calls. The number shrinks to what the node allows. */
@@ -35,7 +56,7 @@ export class CometbftCalls {
     const results: (CometbftAnswer<M> | Error)[] = []
     while (results.length < all.length) {
       const rest = all.slice(results.length)
-      const chunk = rest.slice(0, Math.min(this.batch, Math.ceil(MAX_PARAMS_CHARS / JSON.stringify(rest[0]).length)))
+      const chunk = firstBatchOf(rest, this.batch)
       // One error fails all remaining calls. Otherwise each would wait for a silent node, beyond the time limit of the
       // wallet's call.
       results.push(...(await this.#request(method, chunk).catch((error: Error) => rest.map(() => error))))

@@ -14,7 +14,7 @@ export interface ApiProbe {
    * declares none.
    */
   readonly usualPorts: readonly number[]
-  /** Whether its only blocks are the transactions that it gets. */
+  /** Whether the chain makes a block only when it gets a transaction. */
   readonly waitsForTransactions?: true
   /** Fields that the Testnet needs whatever the nodes answer, by their paths below `spec.chain`. */
   readonly settings?: Readonly<Record<string, { readonly value: unknown; readonly why: string }>>

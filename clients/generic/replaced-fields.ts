@@ -15,7 +15,7 @@ import { readMappedField } from './mapped-api.ts'
 
 const SOURCE = '`exec.api`'
 
-/** Returns the standard API with the fields that the file maps. Each costs a further request. */
+/** Returns the standard API with the fields that the file maps. They cost a further request for each head or block. */
 export function withReplacedFields(api: ChainApi, parts: ChainApiParts): ChainApi {
   const { client } = parts.config
   const { standard, notReady, head = {}, block = {} } = required(client.speaks, '`exec.api`')

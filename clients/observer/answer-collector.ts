@@ -170,8 +170,8 @@ export class AnswerCollector {
     const whole = JSON.stringify(part.value) ?? 'null'
     const isLarge = whole.length > MAX_ANSWER_CHARS
     const json = isLarge ? JSON.stringify({ sha256: digest('sha256', whole) }) : whole
-    // A digest gets the build and the kind of request into its name, so that it is compared only with the like. Two
-    // builds may write the same value differently, and their digests would not show that this is harmless.
+    // The name of a digest includes the build and the kind of request, so it is compared only where both are equal.
+    // Two builds may write the same value differently, and their digests would not show that this is harmless.
     const named = isLarge ? `${part.name}, as ${this.#buildName()} gives it for ${kind}` : part.name
     const { open, ...subject } = place
     const answer = {

@@ -43,8 +43,8 @@ export async function stopUntilStill(
   isWanted = (): boolean => true,
 ): Promise<number> {
   const deadline = performance.now() + STOPPED_WITHIN_MS
-  // Until they stop, a process may start another, and the one that limits the CPU time may continue others. So two
-  // rounds must agree.
+  // A process that has not stopped yet may start a child, and the CPU throttle may continue processes that have
+  // stopped. So two rounds in a row must find no running thread.
   for (let wasStill = false; isWanted();) {
     const pids = await stopAll()
     await pause(POLL_EVERY_MS)

@@ -16,13 +16,14 @@ export class GoCrash {
   #line: string | undefined
   #otherLines = 0
 
-  read(line: string): void {
-    if (this.#line !== undefined) {
-      if (!STACK_LINE.test(line) && ++this.#otherLines > MAX_OTHER_LINES) this.#line = undefined
-    } else if (line.startsWith('panic: ') || GO_FATAL_ERROR.test(line)) {
-      this.#line = line
+  read(written: string): void {
+    // A terminal ends each line with a carriage return too.
+    const line = written.trimEnd()
+    if (line.startsWith('panic: ') || GO_FATAL_ERROR.test(line)) {
+      // One crash can have several such lines, and then the first is its cause.
+      if (this.#line === undefined || this.#otherLines > 0) this.#line = line
       this.#otherLines = 0
-    }
+    } else if (!STACK_LINE.test(line) && ++this.#otherLines > MAX_OTHER_LINES) this.#line = undefined
   }
 
   /** Returns the tail of the output, with the first line of the crash before it if there is one. */

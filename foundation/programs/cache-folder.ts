@@ -20,7 +20,9 @@ export function builtProgram(name: string, version: string, go?: string | null):
   const root = cacheFolder()
   if (!existsSync(root)) return undefined
   const prefix = toolPrefix(name, version)
-  const isTool = (entry: string) => (go ? entry === prefix + go : entry.startsWith(prefix))
+  // The prefix of v1.0.0 also begins the folder of v1.0.0-rc1, so a version of Go must follow it.
+  const isTool = (entry: string) =>
+    go ? entry === prefix + go : entry.startsWith(prefix) && /^(devel |go\d)/.test(entry.slice(prefix.length))
   const folder = readdirSync(root).find(entry => isTool(entry) && !/\.(lock|partial-\d+)$/.test(entry))
   return folder === undefined ? undefined : join(root, folder, name)
 }

@@ -77,7 +77,7 @@ export function readLogMessage(text: string): LogMessage {
   const message = wordsOf(header).length > MAX_HEADER_WORDS ? header : `${header} ${textOf(field('message'))}`
   const declared = severityOf(field('level')) ?? severityOf(levelIn(header))
   const level = declared ?? guessSeverity(message)
-  // Where the fields are all there is, they are the message.
+  // If the message has no words, as in a line of only fields, the words of the whole line are used.
   const words = wordsOf(message).join(' ') || wordsOf(text).join(' ')
   return {
     level,

@@ -22,6 +22,7 @@ export class OutputTail {
 
   clear(): void {
     this.#text = ''
+    this.#isCut = false
   }
 
   get isCut(): boolean {

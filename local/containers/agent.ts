@@ -1,8 +1,8 @@
 // The testnet supervisor's client of the *engine agent*. That is a helper container in Docker or Podman, whose program
 // is in agent/. It tunnels connections to the nodes, applies link rules, pauses and kills containers, and cleans up
 // when the testnet supervisor dies. See ADR 27.
-// A *hold* keeps a container paused or down for a fault. The *owner* is a label on all that the engine has of one
-// testnet.
+// A *hold* keeps a container paused or down for a fault. The *owner* is a label that marks all of one testnet's
+// objects in the engine.
 
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:net'

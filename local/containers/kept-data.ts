@@ -42,7 +42,7 @@ const RESTORE_OWNERS = `
   }`
 
 /**
- * This script removes the tracer's state. That refers to files by their inodes, and to the faults of the saved testnet.
+ * This script removes the tracer's state, because it refers to inodes and to faults of the saved testnet.
  */
 const FORGET_HOST_FILES = `
   const portable = ${JSON.stringify(Object.values(PORTABLE_HOST_FILES))}

@@ -11,7 +11,7 @@ interface LogOptions {
   readonly isSupervised?: boolean
   readonly tail?: number
   /**
-   * The time of the first line to copy, in seconds by the engine's clock. The default is the end of the previous start.
+   * The time of the first line to copy, in seconds by the engine's clock. The default is the container's last exit.
    */
   readonly since?: number | undefined
   readonly signal: AbortSignal
@@ -44,7 +44,7 @@ export async function copyContainerLog(
   try {
     const container = docker.getContainer(id)
     const { Config, State } = await container.inspect()
-    // An engine may note the start after the first line, so the end of the previous start is the limit.
+    // An engine may record a start time that is later than the first line. So the copy begins at the previous exit.
     const endedAt = Date.parse(State.Running ? State.FinishedAt : '')
     const range = { since: since ?? (endedAt > 0 ? endedAt / 1_000 : 0), ...(tail !== undefined && { tail }) }
     const output = await container.logs({ follow: true, stdout: true, stderr: true, abortSignal: signal, ...range })

@@ -14,7 +14,10 @@ const MAX_CHANGES = 10_000
 /** The engine's numbers for a path that the image lacks, and for one that the container has deleted. */
 const CHANGE = { added: 1, deleted: 2 }
 
-/** Runs among the processes of the container, and gets the targets of its mounts. Files may vanish at any time. */
+/**
+ * This script runs in the container's PID namespace, and its arguments are the targets of the container's mounts. It
+ * ignores errors, because files may vanish at any time.
+ */
 const SCRIPT = String.raw`
 const fs = require('node:fs')
 const MAX_ENTRIES = 5000

@@ -33,9 +33,9 @@ const MAX_ERROR_CHARS = 500
 const INIT = '"$@"; exit'
 
 /**
- * A shell script that stays outside the PID namespace and represents a process inside, because only its children can
- * enter. It passes on SIGTERM, and ends in the same way as that process. nsenter can do this too, but then stays
- * stopped after a pause. The arguments are a folder and a command.
+ * A shell script that stands in for a process inside the PID namespace. A process cannot enter such a namespace itself,
+ * so the script stays outside and runs the command as its child. It passes on SIGTERM, and ends in the same way as the
+ * child. nsenter can do this too, but then stays stopped after a pause. The arguments are a folder and a command.
  */
 const STAND_IN = `cd "$1" || exit; shift
 trap 'kill $!; wait $!; exit' TERM

@@ -12,8 +12,8 @@ import { askRecord, controlNode } from '../supervisor/control-client.ts'
 import { HOLD_LASTS_MS, openPart, packParts, type SavedPart, stagingOf, whileRenewing } from './copy.ts'
 
 /**
- * The copy and its archive together take at most half of the free space, because a full disk would crash the nodes of
- * other runs.
+ * The copy may take this share of the free space, so that the copy and its archive together take at most half. A full
+ * disk would crash the nodes of other runs.
  */
 const SHARE_OF_FREE_SPACE = 1 / 4
 

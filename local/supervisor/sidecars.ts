@@ -116,8 +116,9 @@ export class Sidecars {
       enter: this.#network?.enterGateway(),
     })
     const env = { ...nodeEnvironment(process.env), ...sidecarEnvironment }
+    // In namespaces the child inherits the machine's /proc, in which it looks up the outer pids of its clients.
     const proc = this.#network ? [openSync('/proc', 'r')] : []
-    // In a new session, so that Ctrl-C reaches only this process, which then ends the nodes in order.
+    // The child gets a new session, so that Ctrl-C reaches only the testnet supervisor, which ends the nodes in order.
     const child = spawn(program, args, { env, detached: true, stdio: ['ignore', 'ignore', 'inherit', 'ipc', ...proc] })
     this.#child = child
     for (const descriptor of proc) closeSync(descriptor)

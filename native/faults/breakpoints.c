@@ -13,7 +13,7 @@
 #define TABLE_WITHIN_MS 60000
 /** A function is regular if it runs for this many of the first blocks of a process. runtime/code/points.ts has the same number. */
 #define REGULAR_BLOCKS 3
-/** These are the first blocks of a process. In this many blocks, one of five validators has three turns. */
+/** This many blocks count as the first blocks of a process. Each of five validators has three turns in them. */
 #define FIRST_BLOCKS 16
 
 /** A point is a line or a function of a program. Their table is a shared mapping of a file, so a kill loses nothing. runtime/code/points.ts writes and reads it. */

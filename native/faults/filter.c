@@ -213,7 +213,7 @@ bool filter_on_entry(struct tracee *tracee) {
   }
   switch (tracee->setup.step) {
   case MAP_PAGE:
-    // The stack of a goroutine may have no room for the filter.
+    // The filter gets a page of its own, because the stack of a goroutine may have no room for it.
     return replace_call(tracee, SYS_mmap, (uint64_t[6]){0, PAGE_BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1});
   case DROP_PRIVILEGES:
     return replace_call(tracee, SYS_prctl, (uint64_t[6]){PR_SET_NO_NEW_PRIVS, 1});

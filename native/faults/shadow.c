@@ -163,7 +163,8 @@ void shadow_delete_all() {
 static bool is_deleted(const struct shadow *shadow) {
   struct stat file;
   if (fstat(shadow->file, &file) < 0 || file.st_nlink > 0) return false;
-  // The kernel refuses this lease while the file is open for writing. Otherwise it ends with the shadow.
+  // A file from O_TMPFILE may still get a name while it is open for writing, and the kernel then refuses this lease.
+  // A lease that is granted ends when the shadow is deleted.
   return !shadow->was_nameless || fcntl(shadow->file, F_SETLEASE, F_RDLCK) == 0 || errno != EAGAIN;
 }
 

@@ -32,7 +32,7 @@ export async function startRequestHost(end: ConnectionEnd, options: Libp2pOption
     },
     connectionEncrypters: [noise()],
     streamMuxers: [muxer({ streamOptions: { maxStreamWindowSize: MAX_STREAM_WINDOW_BYTES } })],
-    // The monitor closes a connection after one late ping.
+    // The monitor is off, because it would close a connection after one late ping.
     connectionMonitor: { enabled: false },
   })
   await serveStream(host, protocolNames(end.genesisHash).method, methodLimits(end.maxBlockBytes), {

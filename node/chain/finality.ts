@@ -254,7 +254,7 @@ export class Finality {
     }
     for (const [key, { vote }] of this.#links) if (vote.target.height <= checkpoint.height) this.#links.delete(key)
     for (const [validator, votes] of this.#votes) {
-      // The last vote below stays: a later surround vote is detected by comparison with it.
+      // The highest vote stays even if its target is finalized, so that a later vote that surrounds it is detected.
       const kept = votes.filter(({ message }, i) => message.target.height > checkpoint.height || i === votes.length - 1)
       this.#votes.set(validator, kept)
     }

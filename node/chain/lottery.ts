@@ -55,8 +55,8 @@ const GAIN = 16n
 const WAIT_CAP = 8n
 
 /**
- * Returns the difficulty, in weight·ms, of the child of a block whose producer had to wait `waitMs` at `difficulty`: D
- * + D*(T - min(wait, 8T)) / 16T, and at least 1.
+ * Returns the difficulty, in weight·ms, of the child of a block whose producer had to wait `waitMs` at `difficulty`.
+ * With D for `difficulty` and T for `targetMs`, it is D + D*(T - min(waitMs, 8T)) / 16T, and at least 1.
  * The rule uses the wait, which shows how much weight takes part. The time between two blocks would also include the
  * time to execute and spread them, so slow nodes would make blocks easier, get more of them, and become slower still.
  */

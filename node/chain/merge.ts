@@ -79,7 +79,7 @@ export class MergeRules {
 
   /** Returns why a block on `selected` may not have `record` as a further parent, or undefined if it may. */
   #faultOf(record: BlockRecord, selected: BlockRecord, floor: BlockRecord): string | undefined {
-    // So every parent is lower than its child, and the order of heights is a topological one.
+    // This rule makes every parent lower than its child, so that sorting by height gives a topological order.
     if (record.height > selected.height) return `has height ${record.height}, the selected one ${selected.height}`
     if (record.height <= floor.height || !this.#tree.isAncestor(floor, record))
       return `does not descend from the checkpoint at height ${floor.height}`

@@ -81,8 +81,8 @@ export const genesisType = new ContainerType({
 })
 
 /**
- * The genesis of a DAG, or of a chain with execution clients. A plain chain has no such field, so that its hash stays
- * what it was.
+ * The genesis of a DAG, or of a chain with execution clients. A plain chain uses `genesisType` without the field
+ * `variant`, so that its genesis hash is the same as before variants were added.
  */
 export const variantGenesisType = new ContainerType({ variant: new ByteListType(32), configuration: genesisType })
 

@@ -85,7 +85,7 @@ export class BuiltInWallet implements Wallet {
     const found = await this.#node.accounts(accounts.map(index => required(this.#addresses[index], 'account', index)))
     return found.map(account => {
       if (account && 'reason' in account) throw new Error(account.reason)
-      // A pool accepts each transfer that the account could pay for alone, also if the earlier ones leave nothing.
+      // A pool checks each transfer against the whole balance, even if the account's earlier transfers will use it up.
       return account && account.balance >= this.#maxPending * (MAX_AMOUNT + MAX_FEE) ? String(account.nonce) : null
     })
   }

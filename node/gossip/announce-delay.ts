@@ -3,7 +3,7 @@
 import type { Defences } from '../../api/control/attack.ts'
 import type { PeerInfo } from '../port/stack.ts'
 
-/** On fast links a hop takes the time of validation, not that of the link. */
+/** The delay has a lower limit, because on fast links validation takes longer than the transfer. */
 export const MIN_ANNOUNCE_DELAY_MS = 30
 /** The delay has an upper limit, because peers can inflate their round trips. */
 export const MAX_ANNOUNCE_DELAY_MS = 500

@@ -40,8 +40,8 @@ export const isInFilter = (filter: Uint8Array, transaction: SignedTransaction): 
 const byteOf = (filter: Uint8Array, bit: number): number => required(filter[bit >> 3], 'filter bit', bit)
 
 /**
- * The generator of Park and Miller ("Random number generators: good ones are hard to find", 1988) makes probes of
- * one hash.
+ * All probes of a transaction are derived from one hash, with the generator of Park and Miller ("Random number
+ * generators: good ones are hard to find", 1988).
  */
 const MODULUS = 2 ** 31 - 1
 const MULTIPLIER = 16_807

@@ -124,8 +124,8 @@ export class FullPeers {
 
   /**
    * Asks full peers in turn, and returns the first answer that is proved, or undefined if peers answered and none could
-   * prove it. `question` makes the request for each peer, and a peer with a false answer is reported for `lie`. @throws
-   * UnprovenError if no peer answers
+   * prove it. `question` makes the request for each peer, and a peer with a false answer is reported for `lie`.
+   * @throws UnprovenError if no peer answers.
    */
   async #ask<T>(
     what: string,

@@ -76,13 +76,12 @@ export class Peering {
     this.#planSoon()
   }
 
-  /** Records misbehaviour, reports the new score to the stack, and disconnects the peer when the score is too low. */
+  /** Records misbehaviour, and disconnects the peer when the score is too low. */
   offended(peer: PeerId, offence: string): void {
     const now = this.#parts.now()
     const before = this.keeper.scores.standing(peer, now)
     const standing = this.keeper.offended(peer, offence, now)
     this.#parts.metrics.get('trellis_node_offences_total').inc({ offence })
-    this.#parts.stack.scored(peer, this.scoreOf(peer))
     if (standing === 'good') return
     if (standing === 'ban' && before !== 'ban') this.#parts.onBanned(peer, offence)
     this.#planSoon()

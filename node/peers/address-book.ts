@@ -24,7 +24,7 @@ const MAX_FAILURES = 10
  */
 const MAX_TRIED_COLLISIONS = 10
 
-/** A connection that is lost sooner was not wanted by the peer. */
+/** A connection that is lost within this time is an *early disconnect*: the peer probably did not want it. */
 const EARLY_DISCONNECT_MS = 1_000
 /**
  * This many early disconnects cause no backoff. Connections also close immediately when both sides dial at the same
@@ -240,7 +240,7 @@ export class AddressBook {
     else this.#triedCollisions.set(oldest.id, newcomer)
   }
 
-  /** Ends the test of a tried peer. It stays if it has answered, and otherwise its replacement does. */
+  /** Ends the test of a tried peer. The book keeps it if it has answered, and otherwise keeps its replacement. */
   #resolveCollision(id: PeerId, hasAnswered: boolean): void {
     const newcomer = this.#triedCollisions.get(id)
     if (newcomer === undefined) return

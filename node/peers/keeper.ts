@@ -93,7 +93,8 @@ export class PeerKeeper {
   connected(peer: PeerInfo, now: number): void {
     this.#dropping.delete(peer.id)
     this.#connected.set(peer.id, peer)
-    // A lost peer is back. The other lost peers are now redialled at a steady pace, after this peer's blocks.
+    // A peer that did not answer is back. The random wait before the next redial of a lost peer is set to its mean, so
+    // that this peer's blocks can arrive first.
     if (this.book.get(peer.id)?.failures) this.#seekJitter = 0.5
     this.book.succeeded(peer.id, now)
   }
@@ -178,7 +179,7 @@ export class PeerKeeper {
     return { connect: [...usual.connect, ...connect], disconnect: [...usual.disconnect, ...disconnect] }
   }
 
-  /** Passes the tests of connected peers in the address book, and chooses the anchors for the next start. */
+  /** Marks colliding entries of the address book as working if they are connected, and chooses the next anchors. */
   #updateBook(connected: readonly PeerInfo[], now: number): void {
     // A connected peer needs no test.
     for (const id of this.book.colliding()) if (this.#connected.has(id)) this.book.succeeded(id, now)

@@ -33,18 +33,21 @@ export const TRIM_AFTER_MS = 30_000
  */
 export const SEEK_INTERVAL_MS = 1_000
 /**
- * One connection heals a whole side, so each connected peer adds up to one interval to the wait. At most this many
- * peers count.
+ * One connection heals a whole side of a partition, so its nodes share the redials: each connected peer lengthens the
+ * wait by at most one `SEEK_INTERVAL_MS`. At most this many peers count.
  */
 const MAX_SHARERS = 4
 /**
- * A lost peer that is nearer by this much does not wait for its turn, because a handshake and a sync take about six
- * round trips.
+ * A lost peer is dialled out of turn if its round trip is this much shorter than that of the peer whose turn it is.
+ * That saves time, because a handshake and a sync take about six round trips.
  */
 const NEARER_MS = 20
 /** How long lost peers are dialled. */
 const LOST_MEMORY_MS = 86_400_000
-/** With enough peers, one address is tested this often. It is one that collides in the book, is untried or was full. */
+/**
+ * With enough peers, the node tests one address this often. It prefers an entry that may be evicted from the address
+ * book, and otherwise takes a peer that never connected or had no free slot.
+ */
 export const FEELER_INTERVAL_MS = 120_000
 /**
  * A bootstrap node keeps this many new peers above its limit, for a short time. That is half of what a stack admits
@@ -79,7 +82,8 @@ export interface PolicyState {
   /** When a lost peer was last dialled. */
   readonly lastSeekAt: number
   /**
-   * A number from 0 to 1 that is drawn at that time, because the nodes of a side lose their peers at the same moment.
+   * A random number from 0 to 1 that lengthens the wait after `lastSeekAt`. It spreads the redials, because the nodes
+   * on one side of a partition lose their peers at the same moment.
    */
   readonly seekJitter?: number
   readonly lastFeelerAt: number

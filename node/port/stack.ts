@@ -197,10 +197,6 @@ export interface Stack {
   routingScore?(peer: PeerId): number
   /** Returns the payload bytes since the start, by protocol. */
   traffic?(): readonly ProtocolBytes[]
-  /**
-   * Tells the stack that the node's score of a peer has changed (node/peers). The stack may use it in its own routing.
-   */
-  scored(peer: PeerId, score: number): void
 }
 
 /** Deadline for a punch. Circuit relay and DCUtR take about ten round trips through the relay. */

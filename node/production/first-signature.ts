@@ -6,8 +6,8 @@ import type { Millis } from '../chain/types.ts'
 /** The longest wait for one peer. Its status may be false, or its chain may be one that we cannot follow. */
 export const PEER_PATIENCE_MS = 15_000
 /**
- * A head that is this old counts as a standstill. It exceeds the interval of statuses, so a peer that is still syncing
- * shows that.
+ * A head that is this old counts as a standstill. The time exceeds the interval between statuses, so a peer that is
+ * still syncing reports its progress first.
  */
 export const STANDSTILL_MS = 7_000
 

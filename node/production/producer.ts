@@ -56,9 +56,9 @@ interface Draw {
 }
 
 /**
- * A producer fills its block for at most this share of the block interval. Every node needs several steps of similar
- * length for the block, and answers no request during one. Source: geth's miner also has a time limit for filling a
- * block.
+ * A producer fills its block for at most this share of the block interval. Every node then processes the block in
+ * several steps that each take about as long, and answers no request during a step. Source: geth's miner also has a
+ * time limit for filling a block.
  */
 const FILLING_SHARE = 0.2
 /** The clock is read once for this many transactions. So a block gets at least that many, however slow the node is. */

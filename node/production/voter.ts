@@ -5,7 +5,7 @@ import type { SigningKey } from '../../foundation/secrets/ed25519.ts'
 import { type Chain, decodeVote, encodeVote, type SignedVote, toHex, voteSigningRoot } from '../chain/index.ts'
 import type { Store } from '../store/store.ts'
 
-/** After a vote for a block that left the main chain, the voter waits for this many more blocks on a checkpoint. */
+/** After a vote for a block that left the main chain, this many more blocks must follow a checkpoint before a vote. */
 const DEPTH_PER_LOST_VOTE = 2
 
 export class Voter {

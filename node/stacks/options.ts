@@ -20,6 +20,8 @@ export interface StackOptions<Name extends StackName> {
   readonly onIdentified?: (connection: MultiaddrConnection, peer: PeerId) => void
   /** Whether the peer is banned: its connections are refused in both directions. */
   readonly deny?: (peer: PeerId) => boolean
+  /** Returns the node's current score of a peer (node/peers), which the stack may use in its routing. @default 0 */
+  readonly scoreOf?: (peer: PeerId) => number
   /** Milliseconds of a monotonic clock. @default Date.now */
   readonly now?: () => number
   /** Returns a uniform random number in [0, 1). @default Math.random */

@@ -64,7 +64,7 @@ export class Seal {
    * @throws StoreError
    */
   async checkFiles(): Promise<void> {
-    // LevelDB skips a log that it cannot read, and then deletes it.
+    // Each log is read once so that a read error is thrown here. LevelDB would skip such a log, and then delete it.
     for (const name of (await unlessMissing(readdir(this.#directory))) ?? [])
       if (/^\d+\.log$/.test(name)) await unlessMissing(readFile(join(this.#directory, name)))
     for (const [, name = '', known = ''] of (await this.#read(CHECKSUMS_FILE)).matchAll(/^(\d+\.ldb) (\w{8})$/gm)) {

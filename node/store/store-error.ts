@@ -25,7 +25,10 @@ export const damagedStore = (directory: string, detail: string, cause?: unknown)
   )
 
 const isFull = /no space|quota|file too large|\b(ENOSPC|EDQUOT|EFBIG)\b/i
-/** Reading past the end of a table is an invalid argument. Other files are also missing while their folder is away. */
+/**
+ * LevelDB reports a read past the end of a table as an invalid argument. Of the I/O errors about a missing file, only
+ * that of the manifest counts, because other files are also missing while the whole directory is unavailable.
+ */
 const isDamaged = /LEVEL_CORRUPTION|LEVEL_IO_ERROR .*(MANIFEST-\d+: no such file|\.ldb: invalid argument)/i
 const isUnwritable = /LEVEL_IO_ERROR|\b(EACCES|EPERM|EROFS|EIO|EMFILE|ENFILE|ENOENT|ENOTDIR|EEXIST|EISDIR)\b/
 

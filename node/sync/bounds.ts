@@ -41,7 +41,10 @@ export const MAX_INVALID = 1_024
 /** How often the importer may return a block without a verdict before its branch is dropped. */
 export const MAX_IMPORT_ATTEMPTS = 5
 
-/** The most recent header requests at one time. Peers with different heads are asked in parallel. */
+/**
+ * The most header requests that are in progress at one time, not counting late ones (see HEDGE_MS). Peers with
+ * different heads are asked in parallel.
+ */
 export const MAX_HEADER_REQUESTS = 3
 /** The most open body requests at one peer. The second keeps the link busy while the first is on its way. */
 export const MAX_BODY_REQUESTS_PER_PEER = 2

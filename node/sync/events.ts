@@ -50,7 +50,7 @@ export type SyncEvent =
       readonly valid: number
       readonly problem: InvalidCode | 'early' | null
     }
-  /** One body that matches its header. */
+  /** One body that decodes. The importer checks later that it matches its header. */
   | {
       readonly kind: 'body'
       readonly request: RequestId
@@ -59,7 +59,7 @@ export type SyncEvent =
       readonly bytes: number
     }
   | { readonly kind: 'no-body'; readonly request: RequestId; readonly hash: Hash }
-  /** A body that does not decode or does not match. */
+  /** A body that does not decode. */
   | { readonly kind: 'bad-body'; readonly request: RequestId; readonly hash: Hash }
   | { readonly kind: 'bodies-end'; readonly request: RequestId }
   | { readonly kind: 'finality-end'; readonly request: RequestId }

@@ -103,7 +103,7 @@ export function removeEntry(tree: HeaderTree, entry: HeaderEntry): void {
   if (!branch) return
   branch.count--
   if (branch.count === 0) tree.branches.delete(branch.id)
-  // Only descendants are removed with it, and those left the tree after the new tip was set.
+  // A subtree is dropped children first, so the parent of a removed tip is the new end of its branch.
   else if (branch.tip === entry) branch.tip = tree.entries.get(entry.parent) ?? branch.tip
 }
 

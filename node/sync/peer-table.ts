@@ -35,11 +35,11 @@ export interface SyncPeer {
   backoffUntil: Millis
   /** The backoff is due to silence only: a new announcement ends it. */
   silent: boolean
-  /** Claims of a better head in a status for which it had no headers, since it last sent some. */
+  /** How often the peer sent no headers for the head in its status. An answer with headers resets this. */
   emptyHeaders: number
-  /** Requests for announced bodies that brought none, since it last sent some. */
+  /** How often the peer failed to deliver blocks that it had announced. Each answer with a body resets this. */
   emptyBodies: number
-  /** Claims of more work than its headers have, since the last true one. */
+  /** How often the peer claimed more work than its headers have. A true claim resets this. */
   falseClaims: number
   finalityAsked: { readonly hash: Hash; readonly at: Millis } | null
 }

@@ -3,7 +3,7 @@ import type { Status } from './messages.ts'
 
 export type StatusVerdict =
   | { readonly kind: 'ok' }
-  /** `reason` is for logs. `wrong-network` peers are banned, others may be upgraded. */
+  /** `reason` is for logs. Only `wrong-network` leads to a ban, because a peer of another version may be upgraded. */
   | { readonly kind: 'wrong'; readonly code: 'wrong-network' | 'wrong-version'; readonly reason: string }
 
 /** Compares identities only, not heads. Both sides reach the same verdict. */

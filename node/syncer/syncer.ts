@@ -32,8 +32,8 @@ const LATENCY_MS = 1_000
 const MAX_SERVING = 256
 const MAX_SERVING_PER_PEER = 8
 /**
- * Above this only a peer without an answer in progress gets a place, so the usual 125 inbound peers cannot fill
- * them all.
+ * Once this many answers are in progress, only a peer that has none in progress is served. So the usual 125 inbound
+ * peers cannot reach MAX_SERVING.
  */
 const SHARED_SERVING = 112
 /** Longest wait until a block ahead of our clock is imported again. */

@@ -51,7 +51,7 @@ export class Handshakes {
     const ended = signal === undefined ? deadline : AbortSignal.any([deadline, signal])
     try {
       await finished(socket, side === 'client' ? 'secureConnect' : 'secure', ended)
-      // tls.Server does the same with its sockets; HTTP/2 would wait for it.
+      // tls.Server clears this flag on its sockets too. While it is set, HTTP/2 keeps waiting for the handshake.
       Object.assign(socket, { secureConnecting: false })
       return { socket, publicKey: this.#publicKeyOf(socket) }
     } catch (error) {

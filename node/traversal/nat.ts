@@ -44,7 +44,8 @@ export class Nat {
   }
 
   /**
-   * Puts a transport behind the NAT. Apply link rows first, so that a connection that they hold back does not arrive.
+   * Puts a transport behind the NAT. Wrap the transport with the link rules (the injected network faults) first, so
+   * that a connection that they hold back does not reach the NAT.
    */
   wrap<Components>(factory: (components: Components) => Transport): (components: Components) => Transport {
     return components => {

@@ -127,7 +127,7 @@ export class GossipValidator {
       case 'ok':
         sawBlock(from, { hash, height: block.header.message.height })
         void importer.import(checked.block, hash, from, receivedAt).then(
-          // The producer signed the error; the peer forwarded the block after the same checks as ours.
+          // Only the producer is at fault here, because the peer forwarded the block after the same checks as ours.
           outcome => outcome.kind === 'invalid' && observer.rejected(outcome, from),
           error => failed('import', error),
         )

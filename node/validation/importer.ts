@@ -39,7 +39,10 @@ import type { Verifier } from './verifier.ts'
 const MAX_REFUSED = 1_024
 /** Encoded bytes of the blocks that stay decoded until they are final. */
 const MAX_RECENT_BYTES = 4 * 1_048_576
-/** A competing block has mostly the transactions of the latest few, which the pool has dropped. */
+/**
+ * Signatures known from this many of the latest blocks are not verified again in a competing block. It has mostly the
+ * same transactions, and the pool has already dropped them.
+ */
 const RIVAL_BLOCKS = 3
 /** One step on this many transactions takes about ten milliseconds. Smaller blocks do not wait for a turn. */
 const LARGE_BLOCK_TRANSACTIONS = 512
@@ -60,7 +63,7 @@ export interface ImportEvents {
   onEquivocation(evidence: Equivocation): void
   /** The peer sent a block that builds on one we do not have. */
   onUnknownParent(orphan: Checkpoint, from: string): void
-  /** A block that arrived before its parent breaks a rule; `visible` when the peer must have seen it. */
+  /** An orphan breaks a rule. `visible` says that its sender must have found the error before forwarding it. */
   onBadOrphan(outcome: Extract<ImportOutcome, { kind: 'invalid' }>, from: string, visible: boolean): void
   /** Reports a defect or a disk error in work that no caller waits for. */
   onFailure(error: unknown): void
@@ -200,8 +203,7 @@ export class Importer {
    */
   async giveWay({ transactions }: Pick<Block, 'transactions'>): Promise<void> {
     if (transactions.length < LARGE_BLOCK_TRANSACTIONS) return
-    // It takes two turns, because after the callback of a socket the first still comes before the sockets are read
-    // again.
+    // This waits twice, because a `setImmediate` from a socket's callback fires before the sockets are read again.
     const turn = this.#turns.run(1, () => setImmediate().then(() => setImmediate()))
     this.#checking.add(turn)
     await turn

@@ -36,8 +36,8 @@ const BATCH_DELAY_MS = 100
 const MAX_BATCH_GAP_MS = 500
 const PULL_TIMEOUT_MS = 5_000
 /**
- * After a cut, old transactions wait this long for the missed blocks. Pulls wait longer at random, so that they do not
- * overlap.
+ * `pull` and `respread` wait this long, so that blocks that were missed during a partition arrive first. A pull waits a
+ * random time longer, so that pulls do not overlap.
  */
 const BLOCKS_FIRST_MS = 1_000
 /**

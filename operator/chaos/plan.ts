@@ -62,7 +62,7 @@ export function planChaos(world: ChaosWorld, { runner, limits = usualLimits }: S
       return decideInvalid(valid, 'CommandsForbidden', forbidden, now)
     if (isSeries(valid)) {
       const isNew = valid.spec.variations !== undefined && !valid.status?.runs?.made
-      const never = isNew ? whyNoMatrix(valid, world) : undefined
+      const never = isNew ? whyNoMatrix(valid, world, { hasAgents: runner.agentPort !== undefined }) : undefined
       if (never) return decideInvalid(valid, never.reason, never.message, now)
       return decideSeries(valid, seriesByUid.get(uid)?.runs ?? [], world.refusals.get(uid), now)
     }

@@ -2,7 +2,7 @@ import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { EndPhase } from '../../api/cluster/status.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
-import { experiment, iso, planAt, T0, written } from '../../test/fixtures/operator/chaos-worlds.ts'
+import { experiment, iso, planAt, planOfOne, T0, testnet, written } from '../../test/fixtures/operator/chaos-worlds.ts'
 import { isOver } from './run.ts'
 import type { StoredExperiment } from './stored-experiment.ts'
 
@@ -194,6 +194,25 @@ describe('a matrix', () => {
     lab.settle()
     expect(lab.made).toEqual([])
     expect(lab.series.status).toMatchObject({ phase: 'Inconclusive', reason, message: expect.stringMatching(message) })
+  })
+
+  test('that needs net agents makes no run in a cluster without them', () => {
+    const api = { head: { get: '/blocks/latest', finalized: 'height' }, block: { get: '/blocks/{height}' } }
+    const pods = { labels: { app: 'chain' }, port: 8545 }
+    const selecting = testnet(
+      {},
+      {
+        chain: { protocol: 'exec', blockInterval: '1s', promises: { finality: 'instant' } },
+        groups: [{ name: 'all', role: 'validator', pods, client: { exec: { api } } }],
+      },
+    )
+    const members = ['a', 'b', 'c', 'd'].map(name => ({ name, group: 'all', pod: name, uid: name }))
+    const storedTestnet = { ...selecting, status: { ...selecting.status, members } }
+    const experiments = [experiment('a', { spec: { variations: { 'faults.cut.duration': ['10s', '20s'] } } })]
+    expect(planOfOne(T0, 'a', { storedTestnet, experiments })).toMatchObject({
+      status: { reason: 'Unsupported', message: expect.stringContaining('the cluster has no net agents') },
+      create: [],
+    })
   })
 })
 

@@ -114,6 +114,7 @@ function whyNotOn(
 export function whyNoMatrix(
   experiment: ValidExperiment,
   world: ChaosWorld,
+  cluster: { readonly hasAgents: boolean },
 ): { reason: string; message: string } | undefined {
   const faults = checkShared(documentOf(experiment))
   if (faults.length > 0) return { reason: 'Unsupported', message: problemLines(faults).join('; ') }
@@ -121,7 +122,8 @@ export function whyNoMatrix(
   const [testnet, ...others] = [world, ...(world.linked ?? [])].map(
     ({ storedTestnet }) => storedTestnet && checkStored(storedTestnet).valid,
   )
-  return testnet && others.every(other => other !== undefined) ? whyNot(experiment, testnet, others) : undefined
+  if (!testnet || !others.every(other => other !== undefined)) return undefined
+  return whyNot(experiment, testnet, others, cluster)
 }
 
 /** Returns the plan of a run that starts at `now`, in milliseconds since the epoch. */

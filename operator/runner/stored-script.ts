@@ -25,8 +25,8 @@ export function storedScript(
 ): ScriptSource | undefined {
   if (stored.metadata.annotations?.[SCRIPT_ANNOTATION] === undefined) return undefined
   let state = stateOf(stored)
-  // Anyone who removes the mark for privileged fields may write the script. So the mark and the script must come from
-  // the same version of the object.
+  // The admission policy checks who writes the script only while PRIVILEGED_SCRIPT_ANNOTATION is set. So that
+  // annotation and the script must come from the same version of the object.
   let isPrivileged = hasPrivilegedScript(stored)
   return {
     everyMs: READ_EVERY_MS,

@@ -50,7 +50,10 @@ export function resolveMembers(testnet: ValidTestnet, members: readonly PodMembe
   return resolved
 }
 
-/** Returns the testnet with its members as nodes, if they are valid. The spec in the plan of a run keeps its own. */
+/**
+ * Returns the testnet with its members as nodes, if they are valid. A spec that already lists its nodes, as in the plan
+ * of a run, stays as it is.
+ */
 export function withMembers(testnet: ValidTestnet, members = testnet.status?.members ?? []): ValidTestnet {
   if (!selectsPods(testnet.spec) || testnet.spec.groups.some(({ nodes }) => nodes)) return testnet
   const resolved = resolveMembers(testnet, members)

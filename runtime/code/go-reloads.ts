@@ -1,6 +1,6 @@
-// Finds the reloads with which a range of a Go line may begin. A call overwrites all registers, so after a branch with
-// a call the compiler loads them again from the stack, and counts those loads to the line that follows. The usual path
-// jumps past them, and would miss a breakpoint at the start of that line.
+// Skips the *reloads* at the start of a Go line's instructions. A call overwrites all registers, so after a branch with
+// a call the compiler reloads them from the stack, and attributes those loads to the line that follows. The path that
+// does not take the branch jumps past them, and would miss a breakpoint at the start of that line.
 
 /** Returns the length of the instruction at this place if it loads a register from the stack, and otherwise 0. */
 type ReloadLength = (code: Buffer, at: number) => number

@@ -71,7 +71,7 @@ async function ownLines(
     for (const each of functions)
       for (const { address, end, line, file: path } of table.rangesOf(each)) {
         const file = files.getOrInsertComputed(path, ownFile)
-        // The first line of a function keeps its start, because that point also stands for the function.
+        // No reloads are skipped at the start of a function, because that address also stands for the function itself.
         if (file) lines.push({ address: address === each.address ? address : pointIn(address, end), file, line })
       }
     // The loop yields, because this process also serves the ports of its nodes.

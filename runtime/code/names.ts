@@ -10,7 +10,10 @@ const SUGGESTIONS = 3
 /** A generic function of Rust or C++ has a copy for each type. A failpoint waits in at most this many copies. */
 const MAX_COPIES = 256
 
-/** Matches a type before `::` inside the types of a Rust function, such as `<Db>` in `retry::<<Db>::flush::{closure#0}>`. */
+/**
+ * Matches a type before `::` inside the types of a Rust function, such as `<Db>` in
+ * `retry::<<Db>::flush::{closure#0}>`.
+ */
 const INNER_QUALIFIED_TYPE = /(?<=[<\s(&[])<([^<>]+?)(?: as [^<>]+)?>(?=::)/g
 
 /** Removes the types in angle brackets, from the inside out. The arrow in a function type is not a closing bracket. */

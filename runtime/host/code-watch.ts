@@ -63,8 +63,8 @@ export class CodeWatch {
   readonly #options: CodeWatchOptions
   readonly #programs: WatchedProgram[] = []
   /**
-   * By the identity of each file that a process has run: the number of its program, or why Trellis cannot see
-   * inside it.
+   * Maps the identity of each file that a process has run to the number of its program, or to the reason why Trellis
+   * cannot see inside it.
    */
   readonly #seen = new Map<string, number | string>()
   /** Maps the ids of the client's processes to what `#seen` has about their programs. Some may have ended. */
@@ -144,8 +144,8 @@ export class CodeWatch {
   }
 
   /**
-   * Returns a sentence if the programs that Trellis has read may only be helpers, because an interpreter is running or
-   * none of those programs is. A shell that waits for a readable client is not worth a sentence.
+   * Returns a warning if the programs that Trellis has read may only be helpers of the client. That is so if an
+   * interpreter is running, or if only unreadable programs are. A shell that waits for a readable client causes none.
    */
   #whyPartlyHidden(): string[] {
     this.#forgetEndedProcesses()
@@ -161,7 +161,7 @@ export class CodeWatch {
 
   #whyNoProgram(): string {
     const reasons = [...this.#seen.values()].filter(each => typeof each === 'string')
-    // A script starts its client last, and an interpreter is the client whenever it starts.
+    // An interpreter is taken to be the client. Otherwise the last program is, because a script starts its client last.
     const reason = this.#problem ?? reasons.find(isOfInterpreter) ?? reasons.at(-1)
     return `Trellis cannot see inside the client${reason ? `: ${reason}` : ', which has not run'}`
   }

@@ -85,7 +85,7 @@ export function restoreInitialData(place: Place, keep: readonly string[]): void 
     else if (stats.isDirectory()) removeUnlessMounted(path)
     else rmSync(path)
   }
-  // Saved data may continue under an image that lacks some of the copied volumes.
+  // Only the present data paths are restored, because the node may now run an image that lacks some copied volumes.
   for (const root of roots.toReversed())
     for (const [path] of filesAt(copyFolderOf(place), root.slice(1)))
       if (!fileStatsOf(`/${path}`)) copyEntry(join(copyFolderOf(place), path), `/${path}`)

@@ -37,8 +37,8 @@ const SETTLED = 'settled'
 /** The notes that stay true when nothing is unsynced. */
 const LASTING = /^(since|settled|written|outside-\d+)$/
 /**
- * What the kernel offers as files, the logs of the system, the caches that Python, Java and Node.js write by
- * themselves, and locks.
+ * Matches the files that are not a client's data: those of the kernel, the logs of the system, the caches that Python,
+ * Java and Node.js write by themselves, shared libraries, and pid and lock files.
  */
 export const NOT_CLIENT_DATA =
   /^\/(proc|sys|var\/log)\/|\/(__pycache__|hsperfdata_[^/]*|v\d+\.\d+\.\d+-\w+-\w{8}(-\d+)?)\/|\.(so|pid|lock)$/
@@ -70,8 +70,8 @@ export function forgetWatch(dataDir: string): void {
 }
 
 /**
- * Returns what the tracer has noted about its watch; undefined without one. `now` counts for a process whose watch has
- * not begun yet.
+ * Returns what the tracer has noted about its watch, or undefined if there is no watch. If the tracer has not noted the
+ * start of the watch yet, `watchedSince` is `now`.
  */
 export function readWatch(dataDir: string, now: number): Omit<LostData, 'bytes' | 'files'> | undefined {
   const folder = watchFolderOf(dataDir)

@@ -1,4 +1,4 @@
-// Errors as clients see them: {"error": {"code, message, field?"}} with the right status.
+// Errors as clients see them: a status, and the body {"error": {"code", "message", "field"}}. `field` is optional.
 import type { RequestHandler } from 'express'
 
 const statusOf = {

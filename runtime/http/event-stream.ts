@@ -57,7 +57,7 @@ export interface EventStreamOptions {
 
 /** Where an upgraded stream gets its statuses (api/observing/status-change.ts). */
 export interface StatusSource {
-  /** Holds a status back until it calls `send`, because a paused node must not answer. */
+  /** Calls `send` as soon as the node is not paused, because a paused node must not answer with its status. */
   readonly whenRunning?: (send: () => void) => unknown
   readonly status: (request: Request) => StreamedStatus
   readonly onDefect: (error: unknown, path: string) => void
@@ -65,8 +65,8 @@ export interface StatusSource {
 
 /**
  * Returns the handler. Its query parameters are:
- * - `kinds`: the kinds of events, separated by commas. If they include `alarm`, the standing events of those kinds come
- * first, without an id.
+ * - `kinds`: the kinds of events, separated by commas. If they include `alarm`, the stream begins with the *standing*
+ * events of those kinds, which a client must get however late it connects. They have no id.
  * - `after`: an event id, like the header Last-Event-ID, or 0 for all events that are kept. Without it, the stream
  * begins with the next event.
  *

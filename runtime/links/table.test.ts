@@ -171,6 +171,17 @@ describe('link table', () => {
     expect(table.status()).toEqual([])
     expect(table.find('r')).toMatchObject({ endsAt: now + 3, links: [{ peer: 'node-1', heldBytes: 7 }, {}] })
   })
+
+  test('counters follow a peer to its new host, and a further host begins at zero', () => {
+    const table = new LinkTable('127.0.0.1', [])
+    const held = () => table.find('r')?.links.map(link => link.heldBytes)
+    table.apply(row('r', drop), now)
+    table.effect(peer(1), 'out').entries[0]!.counts.heldBytes += 7
+    table.apply(row('r', drop, [peer(2), peer(1, '10.0.0.1')]), now)
+    expect(held()).toEqual([0, 7])
+    table.apply(row('r', drop, [peer(1, '10.0.0.2'), peer(1, '10.0.0.1')]), now)
+    expect(held()).toEqual([0, 7])
+  })
 })
 
 test('a row ends by the node’s own timer, which notifies the listeners', async () => {

@@ -6,6 +6,7 @@ import {
   composeLinks,
   type Link,
   type LinkClass,
+  type LinkPeer,
   type LinkRow,
   openLink,
   sameLink,
@@ -227,18 +228,28 @@ export function normalHost(host: string): string {
   return host.toLowerCase().replace(/^::ffff:(?=\d+\.)/, '')
 }
 
-/** Returns one entry for each peer and direction of a rule. Those that `old` has too keep their counters. */
+const entryKey = (direction: LinkDirection, { peerId, host }: LinkPeer): string => `${direction} ${peerId} ${host}`
+
+/**
+ * Returns one entry for each peer and direction of a rule. Peers that `old` has too keep their counters, also at a new
+ * address.
+ */
 function entriesOf(
   classes: readonly LinkClass[],
   old: ReadonlyMap<string, RowEntry> | undefined,
 ): Map<string, RowEntry> {
+  const keys = new Set(classes.flatMap(({ direction, peers }) => peers.map(peer => entryKey(direction, peer))))
+  const outdated = [...(old ?? [])].flatMap(([key, entry]) => (keys.has(key) ? [] : entry))
+  const outdatedByName = Map.groupBy(outdated, ({ direction, peer }) => `${direction} ${peer}`)
   const entries = new Map<string, RowEntry>()
   for (const { direction, link: given, peers } of classes) {
-    for (const { name, host, peerId } of peers) {
-      const key = `${direction} ${peerId} ${host}`
+    for (const peer of peers) {
+      const { name, host, peerId } = peer
+      const key = entryKey(direction, peer)
       const twice = entries.get(key)
       const link = twice ? composeLinks(twice.link, given) : given
-      const counts = old?.get(key)?.counts ?? twice?.counts ?? noBytes()
+      const before = twice ?? old?.get(key) ?? outdatedByName.get(`${direction} ${name}`)?.shift()
+      const counts = before?.counts ?? noBytes()
       entries.set(key, { peer: name, direction, host: normalHost(host), peerId, link, does: actionOf(link), counts })
     }
   }

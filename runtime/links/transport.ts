@@ -8,9 +8,12 @@ import { resetError, ShapedConnection } from './connection.ts'
 import type { LinkRows } from './link-rows.ts'
 import type { Remote } from './table.ts'
 
-/** Connections that this end has closed while the link holds the closing back; beyond that the oldest is reset. */
+/**
+ * A connection *lingers* if this end has closed it, but the link still holds the close back. If more than this many
+ * linger, the oldest is reset.
+ */
 const MAX_LINGERING = 256
-/** Connections that wait for the end of a drop before they count as established; beyond that the oldest is reset. */
+/** If more than this many new connections wait for the end of a drop, the oldest is reset. */
 const MAX_WAITING = 256
 
 type TransportFactory<Components> = (components: Components) => Transport

@@ -207,7 +207,8 @@ export class KernelLinks {
   }
 
   /**
-   * Lets the node's sidecar hold the traffic at these ports, until the end of the last run.
+   * Installs the *gate* (nftables/gate.ts), with which the node's sidecar can block the traffic at these ports. The
+   * sidecar can use it until the latest `notAfter` of all calls.
    * @throws Busy, KernelRefused
    */
   async gate(ports: readonly number[], notAfter: number): Promise<void> {

@@ -41,7 +41,7 @@ export class PackedClasses {
       }))
       return { ...data, rows: [{ ...row, classes }] }
     } catch {
-      // The check of the request refuses it, and names the field.
+      // The body stays packed, so the later check of the request refuses it and names the field.
       return body
     }
   }

@@ -4,7 +4,7 @@ import type { NodeProcess } from '../node-process.ts'
 
 export interface SocketEntry {
   readonly localPort: number
-  /** Both are IPv4, also where an IPv6 socket has mapped them. */
+  /** This and `remoteHost` are IPv4 addresses, even if an IPv6 socket has mapped them. IPv6 loopback is `[::1]`. */
   readonly localHost: string
   readonly remoteHost: string
   readonly remotePort: number

@@ -50,7 +50,7 @@ async function bytesBelow(roots: readonly string[]): Promise<number> {
     try {
       const entry = statSync(path)
       if (!entry.isDirectory()) bytes += entry.size
-      // The shadows of files for a power loss are not the node's data.
+      // Trellis' own files, such as those that simulate a power loss, are not the node's data.
       else
         for (const name of readdirSync(path).slice(0, MAX_FILES - paths.length))
           if (!name.startsWith(HOST_FOLDER) && !roots.includes(join(path, name))) paths.push(join(path, name))

@@ -92,11 +92,11 @@ export function emptyMount(folder: string, since: number): void {
 /** Remembers until when a kill lasts, because another image or Kubernetes may replace the container meanwhile. */
 export const killFile = (dataDir: string) => valueFile(dataDir, 'killed-until', z.number())
 
-/** Remembers the ends of a one-off task that has succeeded, so that it does not run again on the same chain. */
+/** Remembers the exits of a one-off task that has succeeded, so that it does not run again on the same chain. */
 export const finishedTaskFile = (dataDir: string) =>
   valueFile(dataDir, PORTABLE_HOST_FILES.finishedTask, z.array(exitSchema))
 
-/** Remembers the other arguments of a client for the next container too. */
+/** Remembers the command of another build of the client, so that the next container runs that build too. */
 export const otherCommandFile = (dataDir: string) => valueFile(dataDir, 'other-command', otherCommandSchema)
 
 /** Tells the node supervisor that its node waits for DNS, because the node serves no requests before it has started. */

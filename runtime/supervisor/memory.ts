@@ -64,8 +64,8 @@ export function readMemory() {
 type Memory = ReturnType<typeof readMemory>
 
 /**
- * Tells whether the machine would run out before the cgroup reaches its limit. A kill in the cgroup does not
- * change that.
+ * Tells whether the machine would run out of memory before the cgroup reaches its limit. The answer stays the same
+ * after a kill in the cgroup, because the freed memory only moves from `used` to `available`.
  */
 export const isLimitOutOfReach = ({ limit, used, available }: Memory): boolean => used + available < NEAR_LIMIT * limit
 

@@ -108,8 +108,8 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     extendOtherBuild: until => this.setBuild(this.#otherBuild, until),
   })
   /**
-   * Restores the node's own build when the lease of another one expires, unless an action that is under way replaces
-   * that.
+   * Restores the node's own build when the lease of another build expires. It first waits for the actions that are
+   * under way, because they may replace the lease.
    */
   readonly #leases = new LeaseKeeper({
     undo: () => this.act('restore'),

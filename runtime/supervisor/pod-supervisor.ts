@@ -83,7 +83,7 @@ const termsSchema = z.object({ until: z.number(), wipe: z.boolean().optional(), 
 
 export interface PodCalls {
   /**
-   * Resolves when the action is done. A kill and other arguments also last in the next container, but a halt does not.
+   * Resolves when the action is done. A kill and another build carry over to the next container, but a halt does not.
    */
   act(action: NodeAction, options?: PodActionOptions): Promise<ProcessAct>
   /** Returns the state, with the ends of processes after this time. */

@@ -30,7 +30,10 @@ const DRAIN_MS = 1_000
 const GONE_WITHIN_MS = 3_000
 const GONE_POLL_MS = 5
 
-/** These changes give the programs of an image its variables back (testnet/containers/container-start.ts). */
+/**
+ * The image's own values of the variables that were changed for the node supervisor
+ * (testnet/containers/container-start.ts). The image's programs get these values back.
+ */
 const imageEnv: NodeJS.ProcessEnv = Object.fromEntries(
   Object.entries<string | null>(JSON.parse(process.env[IMAGE_ENV_VARIABLE] ?? '{}')).map(([name, value]) => [
     name,
@@ -129,7 +132,7 @@ export class ProgramGroup implements NodeLife, NodeProcess {
     const changes = { ...this.#place.env, ...(words[0] !== process.execPath && imageEnv), ...options.env }
     const env = { ...process.env, ...changes }
     if (this.#traced) return this.#track(this.#traced.spawn(words, { ...options, env }))
-    // The container of a process may have another Node.js than ours.
+    // Without `enter`, the command is passed as written, because its container may have another Node.js than ours.
     const line = enter ? commandLine(words, { enter, nice }) : command
     const child = podProcess.spawn(line, { ...options, env: changes, detached: true })
     child.once('spawn', () => {

@@ -38,6 +38,8 @@ export class ProgramLife implements NodeLife {
   #request: 'shutdown' | 'kill' | undefined
   #descendants: number[] = []
   readonly #crash = new GoCrash()
+  /** This is when the last line came on stderr. */
+  #stderrAt = 0
 
   constructor(child: NodeChild, parts: ProgramLifeParts) {
     this.#child = child
@@ -46,7 +48,9 @@ export class ProgramLife implements NodeLife {
     for (const stream of [child.stdout, child.stderr]) {
       const read = parts.stream?.()
       const onLine = (line: string): void => {
-        this.#crash.read(line)
+        if (stream === child.stderr) this.#stderrAt = Date.now()
+        // The two pipes are read in any order, so the last lines on stdout may come just after a crash on stderr.
+        if (stream === child.stderr || Date.now() - this.#stderrAt > LAST_WORDS_MS) this.#crash.read(line)
         read?.(line)
       }
       const lines = new OutputLines({ ...parts, onLine })

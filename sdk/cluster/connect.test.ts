@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
@@ -67,6 +67,16 @@ describe('a cluster', () => {
     expect(open({}, env)).toMatchObject({ context: 'a' })
     expect(open({ context: 'b' }, env)).toMatchObject({ context: 'b', namespace: 'second' })
     expect(open({ kubeconfig: three }, env)).toMatchObject({ context: 'c' })
+  })
+
+  test('takes each name, and the current context, from the first file that has it', () => {
+    // Both files are written under one name, so that their clusters and users have the same names.
+    const first = join(home, 'first')
+    renameSync(kubeconfig('one', { contexts: { a: 'first' } }), first)
+    const second = kubeconfig('one', { current: 'a', contexts: { a: 'second' }, server: 'https://127.0.0.1:2' })
+    const cluster = open({}, { KUBECONFIG: [first, second].join(delimiter) })
+    expect(cluster).toMatchObject({ context: 'a', namespace: 'first' })
+    expect(cluster.config.getCurrentCluster()?.server).toBe('https://127.0.0.1:1')
   })
 
   test('is named in the commands that messages suggest', () => {

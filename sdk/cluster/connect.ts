@@ -123,7 +123,7 @@ function load({ kubeconfig }: ClusterChoice, env: NodeJS.ProcessEnv): { config: 
     try {
       const next = index === 0 ? config : new KubeConfig()
       next.loadFromFile(file)
-      if (index > 0) config.mergeConfig(next, true)
+      if (index > 0) mergeInto(config, next)
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException
       if (code === 'ENOENT') throw new UsageError(`${file} does not exist`, 'check the path after --kubeconfig')
@@ -131,6 +131,14 @@ function load({ kubeconfig }: ClusterChoice, env: NodeJS.ProcessEnv): { config: 
     }
   }
   return { config, inPod: false }
+}
+
+/** Adds a later file to the kubeconfig. As with kubectl, the first file that sets a name or the current context wins. */
+function mergeInto(config: KubeConfig, later: KubeConfig): void {
+  for (const cluster of later.clusters) if (!config.getCluster(cluster.name)) config.addCluster(cluster)
+  for (const user of later.users) if (!config.getUser(user.name)) config.addUser(user)
+  for (const context of later.contexts) if (!config.getContextObject(context.name)) config.addContext(context)
+  config.currentContext ||= later.currentContext
 }
 
 function selectContext(config: KubeConfig, name: string): void {

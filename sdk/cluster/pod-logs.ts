@@ -83,7 +83,7 @@ export async function podLogs(
 
   const waiting: LogLine[] = []
   const merging = setInterval(() => onLines(waiting.splice(0).sort(byTime)), MERGE_EVERY_MS)
-  const shown = new Map(logs.map(({ pod, stamped }) => [pod.metadata.uid, stampOf(stamped.at(-1) ?? '')]))
+  const shown = new Map(logs.map(({ pod, stamped }) => [pod.metadata.name, stampOf(stamped.at(-1) ?? '')]))
   const onLine = (node: string, line: string): void =>
     void waiting.push(...parse(node, [line]).filter(each => isFromSource(each, request)))
   await followAll(cluster, testnet, request.node, shown, onLine, signal).finally(() => clearInterval(merging))
@@ -294,32 +294,40 @@ async function fetchWithPrevious(
   return { stamped: [...stamped.filter(line => stampOf(line) < first), ...present.stamped] }
 }
 
-/** Follows all pods, including new ones. `shown` maps a pod's uid to the timestamp of its last line that was shown. */
+/**
+ * Follows all pods, including new ones. `shown` maps a pod's name to the timestamp of its last line that was shown. A
+ * log is requested by that name, so a follower may already have shown lines of the pod that replaces its own.
+ */
 async function followAll(
   cluster: Cluster,
   testnet: StoredTestnet,
   node: string | undefined,
-  shown: ReadonlyMap<string | undefined, string>,
+  shown: Map<string, string>,
   onLine: (node: string, line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const followed = new Map<string, Promise<void>>()
+  const followed = new Map<string, { uid: string; replaced: AbortController; ended: Promise<void> }>()
   const failure = new AbortController()
   const stop = AbortSignal.any([signal, failure.signal])
   while (!stop.aborted) {
     const pods = await listNodePods(cluster, testnet, stop).catch(ignoreDisconnect(stop))
     for (const each of pods ?? []) {
-      const { uid = '' } = each.pod.metadata
-      if ((node !== undefined && each.node !== node) || followed.has(uid) || followed.size >= MAX_FOLLOWED_PODS)
-        continue
-      const lines = followOne(cluster, each, shown.get(uid) ?? '', onLine, stop)
+      const { name, uid = '' } = each.pod.metadata
+      const earlier = followed.get(name)
+      if ((node !== undefined && each.node !== node) || earlier?.uid === uid) continue
+      // The stream of a replaced pod may never end by itself, for example if its machine has failed.
+      earlier?.replaced.abort()
+      await earlier?.ended
+      if (followed.size >= MAX_FOLLOWED_PODS) continue
+      const replaced = new AbortController()
+      const ended = followOne(cluster, each, shown, onLine, AbortSignal.any([stop, replaced.signal]))
         .catch(error => failure.abort(error))
-        .finally(() => followed.delete(uid))
-      followed.set(uid, lines)
+        .finally(() => followed.delete(name))
+      followed.set(name, { uid, replaced, ended })
     }
     await pause(POLL_EVERY_MS, stop)
   }
-  await Promise.all(followed.values())
+  await Promise.all(followed.values().map(({ ended }) => ended))
   if (failure.signal.aborted) throw failure.signal.reason
 }
 
@@ -329,17 +337,18 @@ async function followAll(
 async function followOne(
   cluster: Cluster,
   { node, pod, container = CONTAINER }: TestnetPod,
-  after: string,
+  shown: Map<string, string>,
   onLine: (node: string, line: string) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  let last = after
+  let last = shown.get(pod.metadata.name) ?? ''
   while (!signal.aborted) {
     const query = { container, follow: 'true', timestamps: 'true', sinceTime: last || undefined }
     try {
       await followLines(cluster, { path: logPath(pod), query, signal }, line => {
         if (!STAMPED.test(line) || stampOf(line) <= last) return
         last = stampOf(line)
+        shown.set(pod.metadata.name, last)
         onLine(node, line)
       })
     } catch (error) {

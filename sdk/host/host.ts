@@ -236,7 +236,13 @@ export class LibraryHost implements Handlers {
     return await this.#driver.save({ name: this.#name, path }, () => {}, signal)
   }
 
+  /** @throws UsageError if the testnets have a private state root, in which `trellis down` would not find them */
   async keep(): Promise<void> {
+    if (this.#ownRoot && !this.#settings.cluster)
+      throw new UsageError(
+        'several Testnets that were started without the option `keep` cannot be kept, because `trellis down` would not find them',
+        "start them with `keep: 'on-failure'` or `keep: 'always'`",
+      )
     this.#owned?.detach?.()
     this.#owned = undefined
   }

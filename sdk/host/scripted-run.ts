@@ -27,8 +27,8 @@ import { Script } from '../script.ts'
 import { checkArguments, readSingleRun, withinSchema } from './inputs.ts'
 
 /**
- * The other settings are checked as part of the experiment. That leaves out the limits on faults that are still to
- * come, so the limits are checked here.
+ * The other settings are checked as part of the experiment. The limits are checked here, because the experiment lacks
+ * those that refer to faults which the script has not injected yet.
  */
 const ownSettings = z.object({ within: withinSchema.default('10m'), limits: limitListSchema })
 
@@ -129,8 +129,8 @@ export class ScriptedRun {
     this.#started.script.complete()
     signal.addEventListener('abort', () => this.#cancelled.abort(signal.reason))
     const result = await this.#started.result
-    // A limit on a fault that was never injected was not judged. So a passed run is checked with all limits, which
-    // refuses such a limit.
+    // The judge has ignored any limit on a fault that the script never injected. So if the run has passed, the
+    // experiment is parsed with all limits, which throws if there is such a limit.
     const isWhole = result.verdict.result === 'passed'
     const { experiment } = this.#experimentWith(withRecordedTimes(this.#written, recordOf(result)), isWhole)
     return { result, experiment }

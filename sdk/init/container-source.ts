@@ -12,7 +12,7 @@ import { engineFailure } from '../../local/containers/testnet-engine.ts'
 import { findUsedFiles, mountsOf } from '../../local/containers/used-files.ts'
 import { nodeNameFor } from '../../testnet/selected.ts'
 import { UsageError } from '../errors.ts'
-import { probePorts } from './probe.ts'
+import { forwardOnce, probePorts } from './probe.ts'
 import { type MemberEnding, type NodeSource, type OpenMember, parseLabels } from './source.ts'
 
 interface EngineAccess {
@@ -32,15 +32,14 @@ export async function containerMember(
   { engine, agent, labels }: EngineAccess,
   { service, name, image, id, hasOwnNetwork }: TrackedContainer,
 ): Promise<OpenMember> {
-  const forwarded = new Map<number, Promise<number>>()
-  async function forward(port: number): Promise<number> {
+  const forward = forwardOnce(async port => {
     const server = await agent.forward(name, port, { host: '127.0.0.1', port: 0 })
     return (server.address() as AddressInfo).port
-  }
+  })
   async function probe() {
     // A container that shares another's network is not probed, because the owner of that network has the same ports.
     const ports = hasOwnNetwork ? await agent.listeningPorts(name).catch((): number[] => []) : []
-    return await probePorts(ports, port => forwarded.getOrInsertComputed(port, forward))
+    return await probePorts(ports, forward)
   }
   async function readEnding(): Promise<MemberEnding | undefined> {
     const { State, RestartCount } = await engine.docker.getContainer(id).inspect()

@@ -102,8 +102,8 @@ function durabilityRow(draft: ChainDraft, kind: Kind): CheckRow {
 }
 
 /**
- * Tells whether the chain loses its quorum without any one validator. Unless all weights are known, they count as
- * equal.
+ * Tells whether the chain loses its quorum even if only its smallest validator is missing. Unless all weights are
+ * known, they count as equal.
  */
 function needsAllValidators(draft: ChainDraft): boolean {
   if (promiseOf(draft, 'finality').value !== 'instant') return false

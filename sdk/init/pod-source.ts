@@ -7,7 +7,7 @@ import type { Cluster } from '../cluster/connect.ts'
 import { forwardPort } from '../cluster/port-forward.ts'
 import { listAll } from '../cluster/testnet-objects.ts'
 import { UsageError } from '../errors.ts'
-import { probePorts } from './probe.ts'
+import { forwardOnce, probePorts } from './probe.ts'
 import { type NodeSource, type OpenMember, parseLabels } from './source.ts'
 
 /** Returns the pods with these labels, as `KEY=VALUE,KEY=VALUE`. @throws UsageError, ApiError, ConnectionError */
@@ -27,7 +27,7 @@ export async function podSource(cluster: Cluster, labelSelector: string, signal:
     // A pod need not declare its ports.
     const usual = apiProbes.flatMap(({ usualPorts }) => usualPorts)
     const ports = declared.length > 0 ? declared.map(({ containerPort }) => containerPort) : usual
-    const forward = (port: number) => forwardPort(cluster, service, port, closed.signal)
+    const forward = forwardOnce(port => forwardPort(cluster, service, port, closed.signal))
     const image = containers[0]?.image ?? ''
     return { service, name: nodeNameFor(service), image, labels, probe: () => probePorts(ports, forward) }
   }

@@ -3,7 +3,7 @@ import { createServer } from 'node:http'
 import { type AddressInfo, createServer as createTcpServer } from 'node:net'
 import { expect, test } from 'vitest'
 import { findChains } from './chains.ts'
-import { probePorts } from './probe.ts'
+import { forwardOnce, probePorts } from './probe.ts'
 
 /** By port: the one path that it serves, and the text there. */
 const pages: Record<number, readonly [string, string]> = {
@@ -44,4 +44,14 @@ test('sends no JSON to a port that does not answer in HTTP', async ({ onTestFini
   await once(server.listen(0, '127.0.0.1'), 'listening')
   await probePorts([1], async () => (server.address() as AddressInfo).port)
   expect(received.find(text => text.startsWith('POST'))).toMatch(/\r\n\r\n$/)
+})
+
+test('forwards a port only once, but tries again after a failure', async () => {
+  let attempts = 0
+  const forward = forwardOnce(async () => {
+    if (++attempts === 1) throw new Error('no free port')
+    return attempts
+  })
+  await expect(forward(80)).rejects.toThrow('no free port')
+  expect([await forward(80), await forward(81), await forward(80)]).toEqual([2, 3, 2])
 })

@@ -39,6 +39,20 @@ export interface ProbedPort {
   readonly node?: ProbedNode & { readonly probe: ApiProbe }
 }
 
+/**
+ * Returns a function that forwards each port only once, so that repeated probes find the same URL. It tries again after
+ * a failure.
+ */
+export function forwardOnce(forward: (port: number) => Promise<number>): (port: number) => Promise<number> {
+  const forwarded = new Map<number, Promise<number>>()
+  const open = (port: number): Promise<number> =>
+    forward(port).catch(error => {
+      forwarded.delete(port)
+      throw error
+    })
+  return port => forwarded.getOrInsertComputed(port, open)
+}
+
 /** Probes the lowest `MAX_PORTS` of these ports. `forward` returns the port on loopback that leads to a given one. */
 export function probePorts(
   ports: readonly number[],

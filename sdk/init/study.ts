@@ -87,7 +87,7 @@ async function readChain(
   async function identified(node: FoundNode): Promise<StudiedNode> {
     const identity = await (await readerOf(node)).identity?.()
     if (!identity) return node
-    // The reader gives each validator of a sealed chain the same weight.
+    // If validators sign the block headers, as with Clique or IBFT, the reader gives them all the same weight.
     return { ...node, validator: identity.validator, weight: node.node?.weight ?? (identity.weight && 1) }
   }
   const [first, ...others] = nodes

@@ -17,8 +17,8 @@ const deployments = resource<Deployment>('apps/v1', 'Deployment', 'deployments')
 
 const POLL_EVERY_MS = 500
 /**
- * A problem that lasts for `patienceMs` ends the wait. Many starts have shorter ones, and the store's volume takes
- * longer.
+ * A problem ends the wait only after it has lasted for `patienceMs`, because brief problems are common during a start.
+ * The store gets more time, because it must wait for its volume.
  */
 const programs = {
   'the operator': { label: OPERATOR_LABEL, patienceMs: 10_000 },

@@ -28,7 +28,7 @@ export class HostProcess {
     const env = { ...process.env, NODE_OPTIONS: '', NODE_V8_COVERAGE: '' }
     // The host gets its own session, so that it survives a signal to the tests' process group and can clean up.
     this.#child = fork(hostScript(), [], {
-      // As in bin/trellis, so that less time goes to collecting garbage while it loads.
+      // With this flag, which bin/trellis also sets, the host spends less time collecting garbage while it loads.
       execArgv: ['--min-semi-space-size=16'],
       env,
       detached: true,

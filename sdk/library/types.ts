@@ -267,7 +267,11 @@ export interface RunningTestnet extends AsyncDisposable {
    * @throws TrellisError `refused` when the file exists, or `not-ready` when the nodes have no common head
    */
   save(path: string, options?: AbortOptions): Promise<{ readonly height: number }>
-  /** Lets the testnet keep running after `stop`, until `trellis down`. */
+  /**
+   * Lets the testnet keep running after `stop`, until `trellis down`.
+   * @throws TrellisError `refused` for several Testnets on this machine, unless their option `keep` is `on-failure` or
+   * `always`
+   */
   keep(): Promise<void>
   /** Ends the nodes and deletes their data, unless the testnet is kept or was attached. Further calls do nothing. */
   stop(): Promise<void>

@@ -34,7 +34,7 @@ const REPEAT_LINE_MS = 1_000
 const CONVERGE_TIMEOUT_MS = 90_000
 const CONVERGE_POLL_MS = 500
 
-/** A testnet that was started on this machine, and so has the members that a cluster lacks. */
+/** A testnet that was started on this machine. Unlike one in a cluster, it has all the optional properties. */
 export type StartedHere = Required<StartedTestnet>
 
 /** Prepares the testnet's folder and starts its supervisor. @throws LocalError, UsageError */
@@ -90,8 +90,8 @@ function startSupervisor(
   let latest = record
   let isWaitShown = false
   let onChange = (now: TestnetRecord): void => {
-    // The reason is printed once as a permanent line, because a terminal cuts the progress line, and all nodes have the
-    // same mistake.
+    // The reason gets a permanent line, because a terminal truncates the progress line. It is printed for one node
+    // only, because the others usually wait for the same reason.
     const waiting = isWaitShown ? undefined : now.nodes.find(({ state, reason }) => state === 'starting' && reason)
     if (waiting) progress.line(`${waiting.name} is not ready yet: ${waiting.reason}`)
     isWaitShown ||= waiting !== undefined

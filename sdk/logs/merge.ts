@@ -54,8 +54,8 @@ export function mergeLogs(logs: readonly NodeLog[], run?: RunMoments, maxLines =
 }
 
 /**
- * Leaves out the lines of earlier runs, each given as `[start, end]`. Their faults would make the lines of this run
- * look familiar.
+ * Leaves out the lines of earlier runs, each given as `[start, end]`. The report points out the kinds of lines that are
+ * new since the first fault, and would miss those that the faults of an earlier run had already caused.
  */
 export const withoutRuns = (lines: readonly LogLine[], runs: readonly (readonly number[])[]): LogLine[] =>
   keepLines(lines, ({ at }) => !runs.some(([from = 0, to = 0]) => from <= at && at <= to), 'an earlier experiment ran')

@@ -21,7 +21,7 @@ export interface HistoryRow extends ExperimentRow {
   readonly specChanged: boolean
 }
 
-/** Tells whether the spec is known. Of a deleted experiment, only the testnet is. */
+/** Tells whether the spec is known. The spec of a deleted experiment has only the name of its testnet. */
 const hasSpec = ({ spec }: StoredExperiment): boolean => 'faults' in ((spec ?? {}) as object)
 const withoutSeed = ({ spec }: StoredExperiment): object => ({ ...(spec as object), seed: undefined })
 

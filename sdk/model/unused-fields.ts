@@ -1,5 +1,5 @@
-// Finds the fields of a file that have no effect outside a cluster. One file must run in every world, so these fields
-// get a warning and are not refused.
+// Finds the fields of a file that have no effect outside a cluster. The same file must work in a cluster, on one
+// machine and in a simulation, so these fields get a warning and are not refused.
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { ChaosExperiment } from '../../chaos/experiment/schema.ts'
 import { listed } from '../../foundation/text/listed.ts'

@@ -14,8 +14,8 @@ const MAX_JOBS_PER_CORE = 4
 /** The number of runs changes at most this often, so that testnets do not start together. */
 const ADJUST_MS = 4_000
 /**
- * After each such interval, the measurement so far keeps this weight. It then spans about half a minute, and so several
- * stages.
+ * After each `ADJUST_MS`, the earlier measurements keep this share of their weight. The estimate therefore covers about
+ * half a minute, which includes several stages of a run.
  */
 const KEPT_SHARE = 0.85
 /**

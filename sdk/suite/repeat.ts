@@ -1,5 +1,5 @@
 // Decides which runs of a suite are repeated with fewer runs beside them (ADR 33). A repetition replaces the result of
-// the first attempt, so it is only for outcomes that a busy machine can explain. Pure.
+// the first attempt, so it is only for outcomes that a busy machine can explain. It does no I/O.
 
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { lateMs } from '../../chaos/history/lateness.ts'

@@ -1,5 +1,6 @@
 // Holds what the dashboard and the page know about the testnets, and applies the events of the feed to it. A *picture*
 // is the feed's snapshot of a testnet.
+import type { NodeEvent } from '../../api/observing/observation.ts'
 import type { HeadSummary, TestnetReport } from '../model/testnet-summary.ts'
 import { boundaryLines, branchEventLines, type EventLine, eventLine, experimentLines } from './event-text.ts'
 import {
@@ -137,8 +138,12 @@ function withPicture<S extends WatchState>(state: S, picture: TestnetPicture): S
   }
 }
 
+/** Returns the line for the event of a node, or undefined if the event is routine. */
+export const nodeEventLine = ({ picture }: WatchState, node: string, event: NodeEvent): EventLine | undefined =>
+  eventLine(node, event, id => picture?.nodes.find(({ peerId }) => peerId === id)?.name)
+
 function withNodeEvent<S extends WatchState>(state: S, { node, event }: Extract<FeedEvent, { kind: 'node-event' }>): S {
-  const line = eventLine(node, event, id => state.picture?.nodes.find(({ peerId }) => peerId === id)?.name)
+  const line = nodeEventLine(state, node, event)
   const events = line ? newestFirst(line, state.events) : state.events
   if (event.kind !== 'block') return { ...state, events }
   const delays = bounded(state.delays).set(event.hash, [...(state.delays.get(event.hash) ?? []), event.delayMs])

@@ -74,7 +74,7 @@ export class TypedEventEmitter {
   }
 }
 
-/** Neither these targets nor abort signals have a limit. */
+/** Does nothing, because neither these event targets nor the abort signals limit their number of listeners. */
 export const setMaxListeners = (): void => {}
 
 export function notify(listener: EventHandler, event: PlainEvent): void {

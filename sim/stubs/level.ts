@@ -88,7 +88,10 @@ export class ClassicLevel {
     }
   }
 
-  /** Does nothing, because `batch` begins a new log by itself and leaves no gap. */
+  /**
+   * Does nothing. The store calls this only to begin a new log without the risk of losing the end of the old one.
+   * Here `batch` begins a new log by itself, and syncs all values first.
+   */
   async compactRange(): Promise<void> {}
 
   /** Answers the query `leveldb.sstables`. */

@@ -2,6 +2,7 @@
 // and checks them. Pure.
 
 import { placeholdersOf } from '../../api/check/clients/exec.ts'
+import { servicePlaceholders } from '../../api/check/clients/services.ts'
 import { placeholdersIn } from '../../api/client/placeholders.ts'
 import type { OtherBuild } from '../../api/control/node-action.ts'
 import type { RuleViolation } from '../../api/parsing/errors.ts'
@@ -42,7 +43,14 @@ export function checkClientArguments(
   return faults.flatMap((fault, index) => {
     const args = writtenTraits(fault).clientArguments
     if (!args || (fault.select?.testnet ?? metadata.name) !== metadata.name) return []
-    const known = new Set(spec.groups.flatMap(({ client = presetAlone }) => placeholdersOf(client, spec)))
+    // Only `select.names` can choose a service.
+    const names = fault.select?.names ?? []
+    const services = spec.services?.filter(({ name }) => names.includes(name)) ?? []
+    const hitsNodes = services.length === 0 || names.some(name => !services.some(service => service.name === name))
+    const known = new Set([
+      ...(hitsNodes ? spec.groups.flatMap(({ client = presetAlone }) => placeholdersOf(client, spec)) : []),
+      ...services.flatMap(service => servicePlaceholders(service, args)),
+    ])
     const unknown = placeholdersIn(args).find(name => !known.has(name))
     if (!unknown) return []
     return {

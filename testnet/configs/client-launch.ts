@@ -99,8 +99,8 @@ export function withClients<Config extends PlannedClient>(
       const { name, peerId, ports } = peer
       const address = peer.address ?? { host: where.listen.host, port: required(relays?.[at], 'the relay to', name) }
       const libp2p = isOverUdp && { libp2pId: placeholders.identity(name, 'id.libp2p') }
-      // With direct connections in pods, a peer is dialled at the present address of its pod, for which the sidecar
-      // later replaces this stand-in. The members keep their DNS names, because clients store and compare that list.
+      // With direct connections in pods, the sidecar later replaces this stand-in with the present address of the
+      // peer's pod. The members keep their DNS names, because clients store and compare that list.
       const present = where.peerHost !== undefined && { host: addressStandIn(name) }
       return [{ name, peerId, ports, ...address, ...present, ...libp2p }]
     })

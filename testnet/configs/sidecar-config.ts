@@ -100,9 +100,11 @@ export function podClientPorts(expanded: ExpandedTestnet): ReturnType<typeof cli
 
 /**
  * Returns a function that gives the peers that a node dials. Two nodes with `dials: all` dial each other. Otherwise
- * only one node of a pair dials, and the first of these rules that applies chooses it. A twin dials an ordinary node. A
- * node that joins the running testnet dials one that was there, which retries only rarely by then. A node dials a group
- * that its own group lists in `peers`. Failing that, the later node of the list dials.
+ * only one node of a pair dials, and the first of these rules that applies chooses it:
+ * - A twin dials an ordinary node.
+ * - A node that joins the running testnet dials one that was there, because that one retries only rarely by then.
+ * - A node dials a group that its own group lists in `peers`.
+ * - The later node of the list dials.
  */
 function dialledIn({ nodes }: Pick<ExpandedTestnet, 'nodes'>): (node: NodeSpec) => string[] {
   const order = new Map(nodes.map(({ name }, index) => [name, index]))

@@ -37,13 +37,13 @@ export const namesImages = (spec: Spec): boolean =>
   (namesReleaseImage(spec) ||
     processGroupsOf(spec).some(group => namedImage(spec, group) || processImages(group).length > 0))
 
-/** Whether its nodes are containers on one machine. */
+/** Whether the testnet's nodes are containers when it runs on one machine. */
 export const usesEngine = (spec: Spec): boolean => namesImages(spec) || spec.groups.some(group => group.containers)
 
-/** Whether the files that its commands name are copied to where the nodes run. */
+/** Whether the files that the testnet's commands name are copied to where the nodes run. */
 export const shipsScripts = (spec: Spec): boolean => usesEngine(spec) || spec.scripts !== undefined
 
-/** Whether its networks have fixed addresses, so that only one copy of it can run at a time. */
+/** Whether the testnet's networks have fixed addresses, so that only one copy of it can run at a time. */
 export const hasFixedSubnets = (spec: Spec): boolean => Boolean(spec.compose?.subnets)
 
 /** Returns why a testnet that names images cannot run in containers on one machine. */

@@ -107,8 +107,8 @@ export function fitToChain(experiment: Experiment, testnet: Testnet): Experiment
 }
 
 /**
- * Returns why a sound chain of this testnet may not pass the experiment, which was fitted to it; undefined when it
- * has to.
+ * Returns why even a sound chain of this testnet might fail the experiment, or undefined if it must pass. The
+ * experiment must already be fitted to the testnet.
  */
 export function whyUnfit(experiment: Experiment, testnet: Testnet): string | undefined {
   const expanded = expand(testnet)

@@ -71,7 +71,7 @@ test('changes the validators so that the set is as before, and not while it diff
   const changesAfter = (more = {}) =>
     roundAfter(soakAt('process'), 3, more).experiment.spec.faults.map(({ name }) => name)
   expect(changesAfter()).toEqual(['weight', 'leave', 'join'])
-  expect(changesAfter({ spareWeight: 0 })).toEqual([])
+  expect(changesAfter({ spareWeight: 0 })).toEqual(['pause'])
 })
 
 test('jumps to an entry of the calendar that it would not reach', () => {

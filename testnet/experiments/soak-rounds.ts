@@ -43,7 +43,7 @@ export interface PlannedRound {
   readonly experiment: ChaosExperiment
   /** The name of its fault, if it has one. */
   readonly fault?: string
-  /** Why the fault that was due is not made, by its name. */
+  /** If the fault that was due is left out, this maps its name to the reason. */
   readonly skipped?: SoakState['skipped']
 }
 

@@ -42,7 +42,7 @@ function builtInWallets({ runAccounts, genesis }: ExpandedTestnet): (node: Walle
 
 /** Returns the calls that a `BuiltInWallet` makes to its node, as requests to the node's HTTP API. */
 function overHttp(client: NodeClient, isLight: boolean): WalletNode {
-  // Each call ends at its deadline.
+  // The signal never aborts, because `NodeClient` gives each call a deadline of its own.
   const options = () => ({ signal: new AbortController().signal })
   return {
     isLight,

@@ -71,8 +71,8 @@ export function nodeEndpoints(
 }
 
 /**
- * Returns the URL of a selected node's API, whose port is at the origin, with the scheme, credentials and path
- * of `api.url`.
+ * Returns the URL of a selected node's API. `origin` has the host and the port at which the node is reached, and they
+ * are filled into the template `api.url`. Without a template, the URL is `origin` itself.
  */
 function selectedUrl({ spec }: Testnet, name: string, origin: string): string {
   const group = spec.groups.find(({ nodes }) => nodes?.some(node => node.name === name))

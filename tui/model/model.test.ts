@@ -8,7 +8,7 @@ import { idsOf } from './lists.ts'
 import { press } from './press.ts'
 import { cursorIndex, filterRows, freshList, moveCursor, sortRows, windowTop } from './rows.ts'
 import { sparkline } from './sparkline.ts'
-import { type DashboardState, initialState, topOf } from './state.ts'
+import { type DashboardState, focusOf, initialState, topOf } from './state.ts'
 
 const keys = (state: DashboardState, ...pressed: readonly string[]): DashboardState =>
   pressed.reduce((now, key) => press(now, key, 10).state, state)
@@ -217,3 +217,9 @@ const experiment = {
   verdict: [],
   timeline: [],
 }
+
+test.each([undefined, 'net'])('the help page keeps the focus on the testnet %s', testnet => {
+  const state = keys(initialState('', false, testnet), '?')
+  expect(topOf(state).kind).toBe('help')
+  expect(focusOf(state).testnet).toBe(testnet)
+})

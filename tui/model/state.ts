@@ -66,7 +66,7 @@ const blocksByView: Partial<Record<ViewKind, number>> = { blocks: MAX_WATCHED_BL
 export function focusOf(state: DashboardState): Focus {
   const { kind, testnet, node } = topOf(state)
   return {
-    testnet: kind === 'testnets' ? undefined : testnet,
+    testnet: testnet === '' ? undefined : testnet,
     node: node === '' ? undefined : node,
     blocks: blocksByView[kind] ?? 0,
   }

@@ -48,7 +48,7 @@ export class PageStore {
   /** Shows the details of a node. The empty name closes them. */
   select(node: string): void {
     this.#set({ dashboard: withFocus(this.state.dashboard, this.socket.greeting.testnet, node) })
-    // The socket reports its own end.
+    // A closed connection needs no handling here, because the socket reports it as a `lost` event.
     this.socket.ask({ kind: 'setFocus', node: node || undefined }).catch(() => {})
   }
 

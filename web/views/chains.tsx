@@ -19,7 +19,7 @@ const CHARACTER_WIDTH = 7.5
 /** The time axis covers at least this long, even just after the page has opened. */
 const MIN_SPAN_MS = 30_000
 
-/** It has at least one sample. */
+/** A history in this file always has at least one sample. */
 type History = readonly ChainSample[]
 
 const latestOf = (history: History): ChainSample => required(history.at(-1), 'the latest sample')

@@ -26,7 +26,7 @@ import { checkTexts } from './placeholders.ts'
 const STANDARD_FIELDS = ['url', 'headers', 'tls', 'cookieFile', 'notReady', 'head', 'block', 'compare']
 /** The reader of a standard API finds blocks by these fields, so a file cannot replace them. */
 const FIXED_FIELDS = ['height', 'hash', 'parent', 'absent']
-/** These expressions test each answer, so a request in them would have to be tested again. */
+/** These expressions test each answer. They may not send requests, because those answers would need the test too. */
 const ANSWER_TESTS = ['notReady', 'absent']
 const REQUEST_FUNCTIONS = ['rpc', 'get', 'post']
 

@@ -104,8 +104,8 @@ function checkForeignChain(spec: Testnet['spec'], protocol: ForeignProtocol): Ru
             fix: `write at least ${shortest.leastMs}ms`,
           },
         ]),
-    // Clients have their own rules of finality. Only the length of an epoch and the quorum of an unknown program are
-    // written down.
+    // Clients have their own rules of finality. A file may set only `checkpointInterval` on a chain with epochs, and
+    // `quorum` with the protocol `exec`.
     ...(['checkpointInterval', 'quorum'] as const).flatMap(field =>
       finality[field] === usualFinality[field] || (field === 'quorum' ? protocol === 'exec' : hasEpochs)
         ? []

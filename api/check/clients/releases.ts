@@ -58,7 +58,8 @@ export const hasTwoBuilds = (spec: Spec): boolean =>
   })
 
 /**
- * Applies the rules of a client to the fields of the release. Every group runs it, so the first problem stands for all.
+ * Applies the rules of a client to the fields of the release. Every group runs the release and could repeat a
+ * violation, so only the first violation is returned.
  */
 function checkBuild(spec: Spec, name: ReleaseName): RuleViolation[] {
   const { command, version, args = [] } = spec.releases?.[name] ?? {}

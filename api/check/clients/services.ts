@@ -102,12 +102,17 @@ function checkPorts({ ports = {} }: ServiceSettings): RuleViolation[] {
   ]
 }
 
+/** Returns the placeholders that these texts of the service may contain. */
+export function servicePlaceholders({ ports = {} }: ServiceSettings, texts: unknown): string[] {
+  // The sidecar refuses a variable that does not exist, because some depend on what the nodes report.
+  const variables = placeholdersIn(texts).filter(isVariableName)
+  return ['name', 'home', 'host', ...Object.keys(ports).map(name => `port.${name}`), ...variables]
+}
+
 /** Checks the placeholders in the service's texts, and the requests of `progress` and `compare`. */
 function checkRequests(service: ServiceSettings): RuleViolation[] {
-  const { command, env, files, prepare, ports = {}, progress, compare } = service
-  // The sidecar refuses a variable that does not exist, because some depend on what the nodes report.
-  const variables = placeholdersIn(service).filter(isVariableName)
-  const known = ['name', 'home', 'host', ...Object.keys(ports).map(name => `port.${name}`), ...variables]
+  const { command, env, files, prepare, progress, compare } = service
+  const known = servicePlaceholders(service, service)
   const hasRequest = compare || (progress && !progress.command)
   const hasHeight = progress && (progress.height ?? progress.hash ?? !progress.pending)
   return [

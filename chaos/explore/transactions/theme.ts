@@ -149,6 +149,18 @@ export function transactionsTheme(turn: number, kinds: readonly SearchKind[], ch
 /** The transactions outlast the faults of a stage by this many block intervals, so that a block can execute them. */
 const AFTER_FAULTS_BLOCKS = 5
 
+/**
+ * Returns when a fault ends at the earliest, in milliseconds since the start of its stage. A wait for an event or a
+ * boundary makes that later by a time that is not known in advance.
+ */
+function earliestEndMs(fault: WrittenFault, stage: readonly WrittenFault[]): number {
+  const { at = '0s', duration = '0s', when, repeat } = fault
+  const previous = stage.find(({ name }) => name === when?.after)
+  const dueMs = Math.max(milliseconds(at), previous ? earliestEndMs(previous, stage) : 0)
+  const repeatsMs = repeat ? (repeat.times - 1) * milliseconds(repeat.every ?? duration) : 0
+  return dueMs + milliseconds(when?.delay ?? '0s') + repeatsMs + milliseconds(duration)
+}
+
 /** Returns the theme with generated transactions in each stage, as far as the chain can have them there. */
 export function withTransactions(theme: Theme): Theme {
   const beside =
@@ -156,9 +168,7 @@ export function withTransactions(theme: Theme): Theme {
     (choose, attempt) => {
       const faults = draw(choose, attempt)
       if (faults.length === 0 || attempt >= STRONG_ATTEMPTS) return faults
-      const endMs = Math.max(
-        ...faults.map(({ at = '0s', duration = '0s' }) => milliseconds(at) + milliseconds(duration)),
-      )
+      const endMs = Math.max(...faults.map(fault => earliestEndMs(fault, faults)))
       const durationMs = endMs + choose.blocks(AFTER_FAULTS_BLOCKS)
       return [...faults, generating(durationMs, { rate: RATES.beside }, faults.length + 1)]
     }

@@ -20,7 +20,7 @@ const FIRST_RENEWAL_MS = 150
 type Counter = keyof HostCounters
 
 /** Runs the fault on its targets from its start to its end, and reports their counters as evidence. */
-export function holdCounted(
+export function keepCounted(
   { targets }: CompiledFault,
   { target, id, window, report, now, keepInForce, leased }: FaultRun,
   fault: HostAction,

@@ -33,7 +33,7 @@ export function linkActuator(compiled: CompiledFault, { target, id, report, leas
 }
 
 /** Runs a fault on links from its start to its end. */
-export const holdLinks = (compiled: CompiledFault, run: FaultRun): Promise<void> =>
+export const keepLinkRules = (compiled: CompiledFault, run: FaultRun): Promise<void> =>
   run.keepInForce(linkActuator(compiled, run))
 
 /** Returns the counters of those links of a process that carried bytes. */

@@ -32,7 +32,7 @@ export const staggered = (fields: { readonly stagger: string }): Stagger => {
 }
 
 /** Runs a fault on processes. It refuses nodes that have not joined yet, because they have no process. */
-export function holdProcesses(
+export function keepProcessFault(
   { targets }: CompiledFault,
   run: FaultRun,
   act: Omit<FaultActuator, 'targets'>,
@@ -79,7 +79,7 @@ export function holdDown(
   const { when } = compiled.fault
   // A kill that must follow its event immediately has no time to fetch the events first.
   const isUrgent = when?.event !== undefined && when.delayMs === 0
-  return holdProcesses(compiled, run, {
+  return keepProcessFault(compiled, run, {
     beforeInject: kills && !isUrgent ? nodes => refreshNodes(run, nodes) : undefined,
     inject: (node, until) => {
       ends.set(node, until)

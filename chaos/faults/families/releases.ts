@@ -86,7 +86,7 @@ export function whyNotWithReleases(
 }
 
 /**
- * Returns why a wipe cannot be combined with an upgrade of the same nodes. This is not asked for a wipe after which
+ * Returns why a wipe cannot be combined with an upgrade of the same nodes. The caller skips this for a wipe after which
  * Trellis upgrades the targets by itself (testnet/experiments/implied-upgrades.ts).
  */
 function whyNoWipe(wipe: CompiledFault, all: readonly CompiledFault[], { releases }: TestnetFacts): string | undefined {

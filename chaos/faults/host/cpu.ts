@@ -5,7 +5,7 @@ import { cpu, milliCores } from '../../../api/values/quantity.ts'
 import { span } from '../../../foundation/text/format.ts'
 import { consensusPromises } from '../../model/traits.ts'
 import { faultOn } from '../choices.ts'
-import { byCounters, holdCounted } from '../families/host.ts'
+import { byCounters, keepCounted } from '../families/host.ts'
 import type { FaultType } from '../fault-type.ts'
 
 /** A node under the limit can need longer than the usual lease to handle a renewal. */
@@ -40,7 +40,7 @@ export const cpuFault: FaultType<typeof schema, { readonly kind: 'cpu'; readonly
   }),
   // The node may also be too slow to handle the request that lifts the limit, so the lease ends with the fault.
   act: (compiled, run) =>
-    holdCounted(compiled, run, compiled.fault.action, { endsWithLease: true, leaseMs: CPU_LEASE_MS }),
+    keepCounted(compiled, run, compiled.fault.action, { endsWithLease: true, leaseMs: CPU_LEASE_MS }),
   effect: (_, window) =>
     byCounters(
       window,

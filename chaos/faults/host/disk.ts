@@ -12,7 +12,7 @@ import { endsProcess, restartPromises, resyncPromises } from '../../model/traits
 import type { FaultChoices, WrittenAction } from '../choices.ts'
 import { anySize, faultOn, SHORTEST_MS, type Variant } from '../choices.ts'
 import type { FaultEffect } from '../effect.ts'
-import { byCounters, holdCounted } from '../families/host.ts'
+import { byCounters, keepCounted } from '../families/host.ts'
 import { holdDown, lostDataEffect, plainKill } from '../families/processes.ts'
 import type { FaultType } from '../fault-type.ts'
 
@@ -135,7 +135,7 @@ export const diskFault: FaultType<typeof schema, DiskAction> = {
     // A node that cannot write may crash at each start until its driver gives up. It is started again afterwards,
     // because the question is whether it works once it can write.
     const revive = (node: string) => run.processes.reviveCrashed(node)
-    return holdCounted(compiled, run, action, compiled.traits.loses ? { endsWithLease: true, revive } : {})
+    return keepCounted(compiled, run, action, compiled.traits.loses ? { endsWithLease: true, revive } : {})
   },
   effect: (history, window) => {
     const { action } = window.compiled.fault

@@ -9,7 +9,7 @@ import type { RunHistory, Window } from '../../history/history.ts'
 import { consensusPromises } from '../../model/traits.ts'
 import { anySize, faultOn } from '../choices.ts'
 import type { FaultEffect } from '../effect.ts'
-import { countBytes, holdLinks, notCounted } from '../families/links.ts'
+import { countBytes, keepLinkRules, notCounted } from '../families/links.ts'
 import type { FaultType } from '../fault-type.ts'
 
 /** On a link that uses less than this part of its rate, hardly a byte has to wait. */
@@ -52,7 +52,7 @@ export const bandwidthFault: FaultType<typeof schema, BandwidthAction> = {
         `${rateText(action.rate, 6)} will have no effect: a link of this testnet needs about ${rateText(needed)}; choose less than that, or more load`,
     ]
   },
-  act: holdLinks,
+  act: keepLinkRules,
   effect: bandwidthEffect,
   search: {
     variants: [

@@ -5,7 +5,7 @@ import { linkWith } from '../../../api/control/link.ts'
 import { percent, percentage } from '../../../api/values/units.ts'
 import { consensusPromises } from '../../model/traits.ts'
 import { anySize, faultOn } from '../choices.ts'
-import { byExpectedHits, countBytes, holdLinks, notCounted } from '../families/links.ts'
+import { byExpectedHits, countBytes, keepLinkRules, notCounted } from '../families/links.ts'
 import type { FaultType } from '../fault-type.ts'
 
 const schema = z.strictObject({
@@ -29,7 +29,7 @@ export const corruptionFault: FaultType<typeof schema, { readonly kind: 'corrupt
   resolve: fields => ({ kind: 'corruption', corruption: percentage(fields.percent) }),
   suitsServices: true,
   traits: ({ corruption }) => ({ tests: consensusPromises, link: linkWith({ corruption }) }),
-  act: holdLinks,
+  act: keepLinkRules,
   effect: (_, window) => {
     const bytes = countBytes(window)
     if (!bytes) return notCounted

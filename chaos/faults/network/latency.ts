@@ -11,7 +11,7 @@ import { linkUnder } from '../../model/network/link-rules.ts'
 import { consensusPromises } from '../../model/traits.ts'
 import { anySize, faultOn } from '../choices.ts'
 import type { FaultEffect } from '../effect.ts'
-import { countBytes, holdLinks, notCounted } from '../families/links.ts'
+import { countBytes, keepLinkRules, notCounted } from '../families/links.ts'
 import type { FaultType } from '../fault-type.ts'
 
 /**
@@ -68,7 +68,7 @@ export const latencyFault: FaultType<typeof schema, LatencyAction> = {
   },
   suitsServices: true,
   traits: ({ kind: _, ...link }) => ({ tests: consensusPromises, link: linkWith(link) }),
-  act: holdLinks,
+  act: keepLinkRules,
   effect: latencyEffect,
   search: {
     variants: [

@@ -8,7 +8,7 @@ import type { RunHistory, Window } from '../../history/history.ts'
 import { consensusPromises } from '../../model/traits.ts'
 import { anySize, faultOn } from '../choices.ts'
 import type { FaultEffect } from '../effect.ts'
-import { byExpectedHits, countBytes, holdLinks, notCounted } from '../families/links.ts'
+import { byExpectedHits, countBytes, keepLinkRules, notCounted } from '../families/links.ts'
 import type { FaultType } from '../fault-type.ts'
 
 const schema = z.strictObject({
@@ -36,7 +36,7 @@ export const lossFault: FaultType<typeof schema, LossAction> = {
   resolve: fields => ({ kind: 'loss', loss: percentage(fields.percent) }),
   suitsServices: true,
   traits: ({ loss }) => ({ tests: consensusPromises, link: linkWith({ loss }) }),
-  act: holdLinks,
+  act: keepLinkRules,
   effect: lossEffect,
   search: {
     variants: [

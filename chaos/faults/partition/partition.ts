@@ -8,7 +8,7 @@ import { directions } from '../../model/network/grudge.ts'
 import { consensusPromises } from '../../model/traits.ts'
 import type { FaultDraft } from '../choices.ts'
 import { faultOn } from '../choices.ts'
-import { holdLinks } from '../families/links.ts'
+import { keepLinkRules } from '../families/links.ts'
 import type { FaultRule, FaultType, SimplerFault } from '../fault-type.ts'
 import { partitionEffect } from './effect.ts'
 import { observedPartitionEffect } from './observed-effect.ts'
@@ -192,7 +192,7 @@ export const partitionFault: FaultType<typeof schema, PartitionAction> = {
       ],
     ]
   },
-  act: holdLinks,
+  act: keepLinkRules,
   effect: (history, window) =>
     (can(history.record.testnet, 'linkRules') ? partitionEffect : observedPartitionEffect)(history, window),
   search: {

@@ -16,7 +16,7 @@ import {
   withBuildPrograms,
 } from '../families/builds.ts'
 import { processEffect } from '../families/process-effect.ts'
-import { holdProcesses, type Stagger, stagger, staggered } from '../families/processes.ts'
+import { keepProcessFault, type Stagger, stagger, staggered } from '../families/processes.ts'
 import { canGetRelease, hasNodesToChange } from '../families/releases.ts'
 import type { FaultType } from '../fault-type.ts'
 
@@ -98,7 +98,7 @@ export const replaceFault: FaultType<typeof schema, Stagger & OtherBuild & { rea
     // The previous release may be unable to start on the data of the next one, so the end of the run does not undo
     // that change.
     const keep = action.keep || (action.release !== undefined && isLasting(compiled))
-    return holdProcesses(compiled, run, {
+    return keepProcessFault(compiled, run, {
       inject: (node, until) =>
         keep ? giveBuildForGood(run, node, until, action) : run.processes.replace(node, until, action),
       prolong: keep ? undefined : (node, until) => run.processes.extendBuild(node, until),

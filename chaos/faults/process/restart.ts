@@ -9,7 +9,7 @@ import { restartPromises } from '../../model/traits.ts'
 import { faultOn, inTurn } from '../choices.ts'
 import { processEffect } from '../families/process-effect.ts'
 import type { Stagger } from '../families/processes.ts'
-import { holdProcesses, plainKill, stagger, staggered } from '../families/processes.ts'
+import { keepProcessFault, plainKill, stagger, staggered } from '../families/processes.ts'
 import type { FaultType } from '../fault-type.ts'
 
 const USUAL_TIMEOUT = '60s'
@@ -105,7 +105,7 @@ export const restartFault: FaultType<typeof schema, RestartAction> = {
   act: (compiled, run) => {
     const { maintenance } = compiled.fault.action
     const plain = { inject: (node: string) => run.processes.restart(node), lift: async () => {} }
-    return holdProcesses(compiled, run, maintenance ? run.maintaining(maintenance) : plain)
+    return keepProcessFault(compiled, run, maintenance ? run.maintaining(maintenance) : plain)
   },
   effect: processEffect,
   search: {

@@ -35,7 +35,8 @@ export function reorgEffect(history: RunHistory, window: Window<ReorgAction>): F
     if (own && own.depth !== depth) return result(false, `${node} gave up ${plural(own.depth, 'block')}, not ${depth}`)
     if (own) continue
     const view = history.rounds.findLast(({ digests }) => digests.has(node))?.views.find(({ name }) => name === node)
-    // The head may be above the lost tip, because the producer lengthens that branch once its limit ends.
+    // The head may be above the lost tip, because the losing side extends its branch once Trellis lets it produce
+    // again.
     if (!view || !chainContains(history, view, lost))
       return result(null, `${node} reported no reorg, and is no longer on its branch`)
     stayed.push(node)

@@ -9,7 +9,7 @@ import { highestHead } from '../../model/chain/convergence.ts'
 import type { CompiledFault } from '../../model/network/link-rules.ts'
 import { endOf } from '../../model/network/link-rules.ts'
 import { giveBuildForGood } from '../families/builds.ts'
-import { holdProcesses } from '../families/processes.ts'
+import { keepProcessFault } from '../families/processes.ts'
 import type { FaultRun, LiveTestnet } from '../fault-run.ts'
 import type { UpgradeAction } from './action.ts'
 import { haltWithinMs, scheduleOf } from './action.ts'
@@ -67,7 +67,7 @@ export function runUpgrade(compiled: Upgrade, run: FaultRun): Promise<void> {
   const { name, action } = compiled.fault
   const changesBuild = compiled.traits.process === 'replace'
   const { plan } = required(startOf(net, name).upgrade, 'the halt of fault', name)
-  return holdProcesses(compiled, run, {
+  return keepProcessFault(compiled, run, {
     // Each node is upgraded at its own halt. A node that is cut off reaches the height only through others, which may
     // have to be running again for that.
     whyNotDue: async node => {

@@ -62,18 +62,25 @@ async function sendThroughOneNode(
  */
 async function vote({ request, deadline, isShown }: Sending, run: FaultRun): Promise<string | undefined> {
   const { net, signal, now } = run
-  const askAll = (sent: ChangeRequest) => Promise.all(runningSenders(net).map(({ name }) => ask(name, sent, run)))
+  const askAll = (sent: ChangeRequest, until = signal) =>
+    Promise.all(runningSenders(net).map(({ name }) => ask(name, sent, { net, signal: until })))
   let problem: string | undefined = NO_SENDER
   for (; !isShown() && now() < deadline && !signal.aborted; await pause(POLL_MS, signal)) {
     const errors = await askAll(request)
     if (errors.length > 0) problem = errors.find(error => error !== undefined)
   }
-  await askAll({ ...request, isWithdrawn: true })
+  // The votes must also be withdrawn if the run was aborted. The usual time limit of a request bounds the wait.
+  await askAll({ ...request, isWithdrawn: true }, new AbortController().signal)
   return problem
 }
 
 /** Sends the request to one node, and resolves with the error if there is one. */
-const ask = (node: string, request: ChangeRequest, { net, signal }: FaultRun, timeoutMs?: number) =>
+const ask = (
+  node: string,
+  request: ChangeRequest,
+  { net, signal }: Pick<FaultRun, 'net' | 'signal'>,
+  timeoutMs?: number,
+) =>
   net
     .clientOf(node)
     .changeValidator(request, { signal, timeoutMs })

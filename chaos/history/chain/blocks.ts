@@ -112,7 +112,7 @@ export class BlockLog {
   *#addListedBlocks(view: Sighting): Generator<string> {
     for (const [depth, hash] of view.recent.entries()) {
       const height = heightAtDepth(view, depth)
-      // If this block and the oldest one are both known, an earlier list has shown all blocks between them.
+      // If this block and the oldest one are both known, the blocks between them are assumed to be known too.
       const oldest = required(view.recent.at(-1), 'the oldest block of node', view.name)
       if (this.#listings.get(hash)?.height === height && this.#listings.has(oldest)) return
       const listing = this.#listings.getOrInsert(hash, { first: view, height })

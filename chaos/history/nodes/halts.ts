@@ -30,7 +30,7 @@ export function haltHeightOf({ fault, traits }: CompiledFault<unknown>, { starts
   return traits.halt.height ?? starts?.find(start => start.fault === fault.name)?.upgrade?.height
 }
 
-/** Returns the highest head that a node can show if it halts at this height. It may take more blocks while it ends. */
+/** Returns the highest head that a node can show if it halts at this height. A node may add blocks while it exits. */
 export const highestHaltedHead = (height: number, { blockIntervalMs }: TestnetFacts): number =>
   height + Math.ceil(POLL_MS / blockIntervalMs)
 

@@ -60,7 +60,7 @@ export interface NodeTimeline {
   readonly slowed: readonly TimeSpan[]
   /**
    * When a failpoint held one of its threads, with the id and the place of that failpoint. `noticedFrom` is one poll
-   * after the hold began. A healthy client often pauses for that long, so a hold can explain a failure only from then on.
+   * after the hold began. A healthy client often pauses for that long, so only a longer hold can explain a failure.
    */
   readonly heldThreads: readonly (TimeSpan & {
     readonly id: string

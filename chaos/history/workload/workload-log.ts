@@ -8,9 +8,9 @@ import type { BlockReading, BlockResults, OperationOf } from '../../../api/workl
 import { required } from '../../../foundation/required.ts'
 import type { RunRecord } from '../../journal/record.ts'
 
-/** A block with the results of its first reading. */
+/** A block with the results from the first reading that had any. */
 export interface ReadBlock extends Readonly<BlockResults> {
-  /** All readings of the block, in order. */
+  /** That reading and all later ones of the block, in order. */
   readonly readings: [BlockReading, ...BlockReading[]]
 }
 

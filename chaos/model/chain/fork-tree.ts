@@ -124,8 +124,8 @@ export class ForkTree {
   }
 
   /**
-   * Marks a fork after this block if at least two of its children have children, by making those two roots. Single
-   * blocks that compete for a height are no fork, as in chaos/model/chain/convergence.ts.
+   * Marks a fork after this block if at least two of its children have children of their own. Each such child becomes a
+   * root. Single blocks that compete for a height are not a fork, as in chaos/model/chain/convergence.ts.
    */
   #markFork(block: Block): void {
     const continued = this.#childrenOf(block).filter(({ children }) => children.length > 0)

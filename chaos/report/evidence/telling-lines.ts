@@ -7,11 +7,11 @@ import type { RunRecord } from '../../journal/record.ts'
 import { entriesOfNewKinds, type LogEntry, type NewKind, newKindOf } from './log-kinds.ts'
 
 /**
- * Returns one log line of each kind that no client had written before the first fault. Lines of one *kind* differ only
- * in their variable parts (log-kinds.ts), and in a run without faults all kinds count. The lines of the finding's nodes
- * come first, then those with the worse level, and then those that are nearer to the time of the finding. Every fault
- * makes sound nodes log errors, while a bug often shows in one rare line of one node. So half of the first `shown`
- * places are kept for such lines, whatever their level.
+ * Returns one log line of each kind that no client had written before the phase `inject`. If the run never reached that
+ * phase, all kinds count. Lines of one *kind* differ only in their variable parts (log-kinds.ts). The lines of the
+ * finding's nodes come first, then those with the worse level, and then those that are nearer to the time of the
+ * finding. Every fault makes sound nodes log errors, while a bug often shows in one rare line of one node. So half of
+ * the first `shown` places are kept for such lines, whatever their level.
  */
 export function tellingLines(
   log: readonly LogEntry[],

@@ -279,7 +279,9 @@ async function reachHeight(session: Session, compiled: CompiledFault, height: nu
   // At the height of an upgrade, the old release may exit before a sample shows that block, or refuse to execute it. No
   // sample then has this height, so the halt of all targets counts too.
   const hasHalted = (node: string): boolean => session.halts.some(halt => halt.node === node && halt.height === height)
-  return await sampler.until(() => highest() >= height || targets.every(hasHalted) || undefined, deadline, signal)
+  // A fault on a link between chains has no targets.
+  const haveAllHalted = (): boolean => targets.length > 0 && targets.every(hasHalted)
+  return await sampler.until(() => highest() >= height || haveAllHalted() || undefined, deadline, signal)
 }
 
 /** Returns the targets, or the reason why there are none. */

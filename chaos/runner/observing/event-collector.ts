@@ -15,7 +15,7 @@ const RECONNECT_MS = 250
 const TRIGGER_RECONNECT_MS = 50
 
 /** Receives the events. `Recorder` implements it. */
-export type EventSink = Pick<Recorder, 'event' | 'gap'> & Partial<Pick<Recorder, 'listeners'>>
+export type EventSink = Pick<Recorder, 'event' | 'gap'>
 
 /**
  * Collects the node's events, and resolves once the signal aborts. With `history` it also requests the events that the
@@ -39,11 +39,6 @@ export async function collectEvents(
       if (event.kind !== 'alarm' && event.kind !== 'assertion') lastAt = event.at
     },
     onGap: () => recorder.gap(client.name, lastAt, now()),
-    untilRetry: async () => {
-      const stepMs = triggers ? TRIGGER_RECONNECT_MS : RECONNECT_MS
-      // This waits for `RECONNECT_MS` in steps, and ends after any step at which the recorder has a listener.
-      for (let ms = 0; ms < RECONNECT_MS && (ms === 0 || !recorder.listeners?.size); ms += stepMs)
-        await pause(stepMs, signal)
-    },
+    untilRetry: () => pause(triggers ? TRIGGER_RECONNECT_MS : RECONNECT_MS, signal),
   })
 }

@@ -240,15 +240,15 @@ export async function recover(session: Session, own?: OwnWorkload): Promise<void
     // The deadline moves if Trellis needs time to start a client.
     const { deadline } = history
     const heal = staysApart ? undefined : healOf(history)
-    // The observation counts from the heal, or from the deadline if that comes first. It never counts from before this
-    // phase, because a script may go on long after its last fault, or from before the other chains have settled.
+    // The observation counts from the heal, or from the deadline if that comes first. But it begins no earlier than
+    // this phase, because a script may go on long after its last fault. It also waits until all chains have settled.
     const healedAt = Math.max(
       Math.min(deadline, heal?.last.at ?? deadline),
       required(session.enteredAt('heal'), 'the start of the heal'),
       settledAt,
     )
-    // If the run waits for a boundary, such as the end of an epoch, it counts from that crossing. A bug at the boundary
-    // then has as much time to show as one that the faults have caused.
+    // If the run waits for a boundary, such as the end of an epoch, the observation counts from that crossing. A bug at
+    // the boundary then has as much time to show as one that the faults have caused.
     const boundaries = boundaryWaitOf(history)
     const since = Math.max(healedAt, boundaries?.crossedBy ?? 0)
     // At `latest` the observation ends even if findings are open. With services it goes on beyond the deadline, because

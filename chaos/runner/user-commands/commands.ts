@@ -85,7 +85,7 @@ export async function tryCommand(
   return signal.aborted ? { ...tried, problem: 'was killed, because the run was aborted' } : tried
 }
 
-/** Says that a command which runs once has reached its timeout, and what may explain that in this world. */
+/** Says that a command which runs once has reached its timeout. It adds the target's `timeoutHint`, if any. */
 export function timeoutText({ target }: Session, { timeoutMs }: Pick<UserCommand, 'timeoutMs'>): string {
   const hint = requireCommands(target).timeoutHint
   return `was killed after its timeout of ${span(timeoutMs)}${hint ? ` (${hint})` : ''}`

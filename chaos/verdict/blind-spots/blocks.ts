@@ -61,8 +61,8 @@ export function findRootFromHeader({ record }: RunHistory): string | undefined {
 }
 
 /**
- * Finds nodes that are known only by their URLs and report no id. The record has the name of such a node as its id. It
- * shows their site by the abilities: they are neither pods, nor can Trellis set their links.
+ * Finds nodes that are known only by their URLs and report no id. The record has the name of such a node as its id. A
+ * testnet counts as known only by URLs if Trellis can neither delete its pods nor set its link rules.
  */
 export function findNodesWithoutId({ record: { testnet } }: RunHistory): string | undefined {
   const names = testnet.nodes.flatMap(({ name, peerId }) => (peerId === name ? name : []))

@@ -98,9 +98,9 @@ function phasesFor(limit: Limit, history: RunHistory): JudgedPhase[] {
   const whole = judgedPhase(history, name, spans)
   if (is !== 'advances' || whole.phase.finalized === 0) return [whole]
 
-  // Finality has advanced in the phase as a whole, but it may have stopped for good under a later fault. So a rest in
-  // which nothing was finalized is judged as a phase of its own. A short rest may finalize nothing by chance, and
-  // counts only if the quorum was missing in it.
+  // Finality has advanced in the phase as a whole, but it may have stopped for good under a later fault. So the *rest*
+  // of the phase after each start or end of a fault is judged as a phase of its own, if nothing was finalized in it. A
+  // short rest may finalize nothing by chance, and counts only if the quorum was missing in it.
   const rests = restsOf(spans, windows.map(heldByAll))
     .filter(span => isLong(history, span) || lacksQuorum(history, span))
     .map(span => {
@@ -172,8 +172,8 @@ function comesToAStand(history: RunHistory, { from, to }: TimeSpan): boolean {
 
 /**
  * Returns the *rests* of the spans: the time from each moment at which a fault begins or ends until the end of its
- * span. With one fault from 0 to 60 s and another from 20 to 40 s, the rests begin at 0, 20 and 40 s, and all end at 60
- * s.
+ * span. With one fault from 0 to 60 s and another from 20 to 40 s, the rests begin at 0, 20 and 40 s, and all end
+ * at 60 s.
  */
 function restsOf(spans: readonly TimeSpan[], faults: readonly TimeSpan[]): TimeSpan[] {
   const edges = [...new Set(faults.flatMap(({ from, to }) => [from, to]))].sort((a, b) => a - b)

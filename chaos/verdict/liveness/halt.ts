@@ -137,7 +137,7 @@ export function blockWithinMs(
   return blocks === 'turns' ? timeoutsMs : Math.max(timeoutsMs, (CHANCE_INTERVALS * intervalMs) / share)
 }
 
-/** Returns the longest that these nodes may need for a block, under the sets of that time. */
+/** Returns the longest time that these nodes may need for a block, under any validator set of that time. */
 export const blockOwedWithinMs = (history: RunHistory, healthy: ReadonlySet<string>, time: TimeSpan | number): number =>
   Math.max(
     ...validatorSetsIn(history, time).map(weights => {

@@ -80,9 +80,9 @@ function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
   const usableShareOf = (time: TimeSpan, lostMs = lateMs): number =>
     1 - lostMs(history, time) / Math.max(1, time.to - time.from)
   const steady = { from: began, to: injecting }
-  // The *baseline* is the mean time between blocks before the faults. If the machine was later then than after the
-  // heal, the baseline is too long, and `speedUp` shortens it accordingly. If late timers cost over half of that time,
-  // the factor is 0, and only `chain.blockInterval` counts.
+  // The *baseline* is the mean time between blocks before the faults. If a late machine lost a larger share of that
+  // time than of the time after the heal, the baseline is too long, and `speedUp` shortens it accordingly. If late
+  // timers cost over half of the time before the faults, the factor is 0, and only `chain.blockInterval` counts.
   const speedUp =
     usableShareOf(steady, lateTimersMs) < RULED_OUT_PACE
       ? 0
@@ -99,7 +99,7 @@ function judgePace(history: RunHistory, pace: Pace, text: string): Answer {
   // it, so at most 20% of the earlier time count as lost.
   const part = Math.min(1, usableShareOf(time) / Math.max(usableShareOf(steady), USUAL_PACE))
   // The next stage of faults waits only for a rate that would fail if it stayed, even with that allowance. Otherwise a
-  // search, which keeps its machine late for minutes, would wait at every stage.
+  // search for failures (`explore`), which keeps its machine late for minutes, would wait at every stage.
   const gapMs = Math.max(meanOf(after) || 0, (time.to - time.from) / (pace.made + 1))
   const delaysStage = gapMs * part * USUAL_PACE > usualIntervalMs(history, pace, record.testnet.blockIntervalMs, 1)
   const mayBeChance = { ...doubts('too-short', `${slower}, which may be chance`), delaysStage }

@@ -94,7 +94,8 @@ export function checkValidators(history: RunHistory): CheckResult {
     passTitle: hasLeader && 'Leader at work',
     gaps: [...parts.flatMap(({ gaps = [] }) => gaps), ...unreportedSet(history)],
     remarks: [
-      // A change that passes names its node only if the chain has punished that node, which the user may not expect.
+      // A passing answer has `nodes` only if the chain has punished that node. The user may not expect the punishment,
+      // so it gets a remark.
       ...changes.flatMap(({ holds, nodes: punished, text }) => (holds && punished ? text : [])),
       ...(unlisted > 0 ? [`the chain also has ${plural(unlisted, 'validator')} that the file does not list`] : []),
     ],

@@ -345,6 +345,14 @@ testFinding('responsive', [
     hung(46_000, 54_000, ['b']),
     downBetween(45_000, 55_000),
   ],
+  [
+    'it may if it gave its last answer just before that service was wiped',
+    'missing-data',
+    'hit indexer',
+    unlisted(['a']),
+    hung(46_000, 54_000, ['b']),
+    anotherFault({ kind: 'kill', wipe: true }, ['indexer'], 46_200, 55_000),
+  ],
   ['it may not once that service is back', 'promise', 'b hung', waits, slowness],
   [
     'a short wait does not excuse a long silence',

@@ -33,7 +33,7 @@ import {
  * - `unclear`: it has no id, or may be in a block that was not read.
  * - `waiting`: its time for inclusion is not over yet.
  * - `overdue`: that time is over.
- * - `lost`: more than its absence shows that it will not be included.
+ * - `lost`: there is evidence, beyond its absence from the blocks, that it will not be included.
  */
 export type Fate =
   LossExcuse | 'outbid' | 'underpriced' | 'blocked' | 'recent' | 'unclear' | 'waiting' | 'overdue' | 'lost'

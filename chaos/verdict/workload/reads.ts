@@ -101,8 +101,9 @@ const hasValue = (read: OperationOf<'read'>): read is Read => read.outcome === '
 const isOwn = ({ key }: OperationOf<'read'>): boolean => key.startsWith(OWN_KEY_PREFIX)
 
 /**
- * Returns the lowest of the last blocks that has a transaction without a recorded send. The user's own workload may
- * have sent it, and ended before it could report that. Its reads from this height on cannot be judged.
+ * Looks at the blocks from around the last read of the user's own workload and later, and returns the lowest height
+ * that has a transaction without a recorded send. That workload may have sent the transaction, and ended before it
+ * could report that. So its reads from this height on cannot be judged.
  */
 const unreportedFrom = oncePerHistory(history => {
   const { log } = workloadOf(history)
@@ -164,8 +165,8 @@ class ReadJudge {
   }
 
   /**
-   * Counts a read in the tally by its outcome. A suspect read is wrong if its value was never written, and any read is
-   * if it has missed an acknowledged write.
+   * Counts a read in the tally by its outcome. A suspect read counts as wrong if its value was never written. A read
+   * that has missed an acknowledged write counts as wrong whatever its outcome.
    */
   #countOutcome(read: Read, outcome: Outcome): void {
     const range = this.#rangeOf(read)

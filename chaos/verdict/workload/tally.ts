@@ -81,8 +81,8 @@ export class AnswerTally {
 
   /**
    * Counts the queries that got an error as answers that prove nothing. An error is left out if the node later answered
-   * the same query, because that answer is judged in its place. It counts all the same for a read of a past height, and
-   * if the process was healthy and had served that query before.
+   * the same query, because that answer is judged in its place. Two kinds of errors always count: one on a read of a
+   * past height, and one from a healthy process that had served the same query before, unless it is a rate limit.
    */
   countErrors<Query extends OperationOf<'read' | 'lookup' | 'events'>>(
     queries: readonly Query[],

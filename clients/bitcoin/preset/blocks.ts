@@ -1,4 +1,4 @@
-// Builds blocks for Bitcoin's test chains (simnet and regtest), where at first half of all hashes are enough work.
+// Builds blocks for Bitcoin's test chains (simnet and regtest), whose initial target every second hash meets.
 // Every node begins with the same *starting blocks*, which hold the coins that Trellis spends. Pure.
 
 import { Block, crypto, opcodes, script, Transaction } from 'bitcoinjs-lib'

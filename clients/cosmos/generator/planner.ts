@@ -273,8 +273,8 @@ export class MessagePlanner {
   }
 
   /**
-   * Plans a message that has worked once more, with one number at a bound, so that only this number can be the reason
-   * for a refusal. Returns false if no number is due.
+   * Plans to repeat a successful message with one number at a bound, so that only this number can be the reason for a
+   * refusal. Returns false if no number is due.
    */
   #planAtBound(worked: Attempt, made: Subject | undefined): boolean {
     const { call, subject, signer, fields: example, fillings } = worked

@@ -14,10 +14,7 @@ import { affinity, isSerial, namesSpan, qualifiedName, type ValueSlot } from './
 const MAX_PER_MODULE = 150
 const MAX_NAMES = 48
 const MAX_VALUES_PER_NAME = 6
-/**
- * This many earlier steps decide whether a message makes a new sequence. With the step that made the subject and the
- * message itself, a sequence has five.
- */
+/** A subject remembers this many of its last steps. A call is preferred if it was seldom tried after those steps. */
 const REMEMBERED_STEPS = 3
 /**
  * This many of the newest subjects of each other module are candidates too. For example, a message of distribution

@@ -21,7 +21,7 @@ const steps = {
 
 /**
  * A step is what one message did with one packet. Every acknowledgement is a step `refunded`, but that of a successful
- * transfer has no payments. Neither has a message that relays a packet for the second time.
+ * transfer has no payments. A message that relays a packet for the second time has none either.
  */
 export interface PacketStep {
   /** The field of the bridge's `Transfer` in which this step is recorded. */

@@ -39,7 +39,7 @@ export class IbcState {
     }
   }
 
-  /** Returns both ends of the first open channel for transfers to the chain with this id, this chain's first. */
+  /** Finds the first open channel for transfers to the chain with this id. Returns its id here, and its id there. */
   async findChannel(chainId: string | undefined, wanted: string | undefined): Promise<readonly [string, string]> {
     const { channels } = await new Channels(this.#rpc).Channels({ pagination })
     for (const { state, portId, channelId, counterparty } of channels) {

@@ -65,9 +65,9 @@ const stateVariations: Variations = {
   },
 }
 
-// Three parts of CometBFT's preset are left out. The workload can send bank transfers to any application of the SDK, so
-// none counts as another application. CometBFT's image has no such application. And the SDK jails validators that are
-// absent.
+// Three parts of CometBFT's preset are left out. `hasOtherApplication` does not apply, because the workload can send
+// bank transfers to any application of the SDK. CometBFT's `image` contains no application of the SDK. And
+// `keepsAbsentValidators` does not hold, because the SDK jails validators that are absent.
 const { hasOtherApplication: _, image: __, keepsAbsentValidators: ___, ...consensus } = cometbft
 
 export const cosmos: GoPreset<Port> = {

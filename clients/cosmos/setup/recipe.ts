@@ -35,7 +35,7 @@ const NODE_FILES = ['config/node_key.json', 'config/priv_validator_key.json', 'd
 const MINIMUM_PRICES = /^minimum-gas-prices *= *"(.*)"/m
 /** The files of a setup have at most 64 MiB (archive.ts). */
 const MAX_EXPORT_MEBIBYTES = 60
-/** Each account gets this many times the stake of one unit of weight, which is 1,000 times the largest weight. */
+/** Each account gets the stake of this many units of weight. That is 1,000 times the stake of the largest weight. */
 const BALANCE_STAKES = 1_000_000_000n
 /**
  * In a chain that begins above height 1, the gas of a gentx is metered. With cosmos/evm it exceeds the default

@@ -29,7 +29,7 @@ import { SnapSync } from './snap-sync.ts'
 import { executionView } from './view.ts'
 import { type CarryingBlock, executionWallet } from './wallet.ts'
 
-/** The client is restarted at most this often to store its state. One shutdown is enough, unless a fault hits it. */
+/** The client is restarted at most this many times to store its state. Once is enough, unless a fault interferes. */
 const MAX_RESTARTS = 3
 
 export interface ExecutionNodeParts {

@@ -11,7 +11,7 @@ import { TRANSFER } from './scenarios.ts'
 const MAX_SUGGESTIONS = 3
 
 /**
- * Returns the function of the team's contracts that a draft calls, or undefined if its content alone says what is sent.
+ * Returns the function of the user's contracts that a draft calls, or undefined if its content alone says what is sent.
  * Only a draft with `data` may have a type that the generator does not know. Any other would be an empty call, which
  * may succeed although it calls nothing.
  * @throws ImpossibleDraft if the type is unknown, or the call has no address

@@ -1,4 +1,4 @@
-// The team's own contracts: their functions as types of transactions, and the encoding of calls, results and
+// The user's own contracts: their functions as types of transactions, and the encoding of calls, results and
 // events. Pure.
 
 import { createContract, events } from 'micro-eth-signer/abi.js'

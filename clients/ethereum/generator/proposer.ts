@@ -24,7 +24,7 @@ import { DEPLOYMENT, type Scenario, type ScenarioStage, scenarios, TRANSFER } fr
 const ASKING_SHARE = 0.15
 /** A scenario makes a new contract in this share of the cases, because a reorg can take the old ones away. */
 const NEW_CONTRACT_SHARE = 0.05
-/** The team's contracts get at least this share of the scenarios, however few functions they have. */
+/** The user's contracts get at least this share of the scenarios, however few functions they have. */
 const OWN_SHARE = 0.3
 const MAX_AWAITED_CONTRACTS = 256
 const ALL_ACCOUNTS = Object.values(accountRoles).flatMap(({ indexes }) => [...indexes])
@@ -50,7 +50,7 @@ const scenariosByName = new Map(scenarios.map(scenario => [scenario.name, scenar
  */
 const asContent = (content: EthereumContent): Draft['content'] => content as Draft['content']
 
-/** Plays one scenario of scenarios.ts after another, or calls the team's own contracts, and hands out the drafts. */
+/** Plays one scenario of scenarios.ts after another, or calls the user's own contracts, and hands out the drafts. */
 export class DraftProposer {
   readonly #features: Features
   readonly #options: GeneratorOptions

@@ -92,8 +92,8 @@ export class EthereumFunding {
     const paid = funds > 0n && { payers: [`Trellis' treasury ${treasury.address}`] }
     if (poor.length === 0) return { state: 'ready', ...paid }
     const calls = await this.#plan(poor, { funds, cost, price: offer.price, isFirst: nonce === 0n })
-    // If the treasury can pay some account, it does. Otherwise the accounts that have funds must do, and only if there
-    // are none is the user's account asked.
+    // The treasury pays as many senders as it can. If it can pay none, the workload uses the senders that have funds.
+    // The user's account pays only if no sender has any.
     if (calls.some(({ to }) => to)) return await this.#sendAll(treasury, nonce, calls, offer)
     if (poor.length < senders.length) return { state: 'ready', ...paid }
     const drawn = await this.#fundTreasury(offer, cost, request)
@@ -185,7 +185,7 @@ export class EthereumFunding {
     const sends: FundingSend[] = []
     for (const call of calls) {
       const send = () => this.#sender.send(from, { ...call, nonce }, offer)
-      // The first attempt may have had a type that the chain does not know.
+      // The chain may not know the type of EIP-1559. The sender then uses the legacy type for the second attempt.
       const { outcome, reason, id } = await send().then(sent => (sent.outcome === 'unknown' ? send() : sent))
       const limits = { cost: String(call.gas * offer.price), price: String(offer.price) }
       // Only a transaction that Trellis has signed is recorded with its limits, because a client that signs for an

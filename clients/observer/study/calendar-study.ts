@@ -28,7 +28,7 @@ export type CalendarStudy = (node: ObservedNode, terms: CalendarTerms) => Promis
 
 const units = { d: 86_400_000, h: 3_600_000, m: 60_000 }
 
-/** Returns a duration in the largest unit that leaves no rest, such as `21d` or `384s`. */
+/** Returns a duration in the largest unit that leaves no remainder, such as `21d` or `384s`. */
 export function exactDurationText(ms: number): string {
   const unit = Object.entries(units).find(([, length]) => ms % length === 0)
   return unit ? `${ms / unit[1]}${unit[0]}` : secondsText(ms)

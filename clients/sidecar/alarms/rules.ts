@@ -30,7 +30,7 @@ export function alarmRules(settings: AlarmSettings = {}): ReadonlyMap<string, Al
 }
 
 /**
- * Returns the name of the alarm that the line begins. A panic in a transaction may not fail a run, so the user's
+ * Returns the name of the alarm that the line begins. The alarm `transaction-panic` fails no run, so the user's
  * patterns take precedence over it.
  */
 export function findAlarm(rules: ReadonlyMap<string, AlarmRule>, line: string): string | undefined {

@@ -1,5 +1,5 @@
-// Finds out what the threads of a client are doing (ADR 15). A node that shall keep running gets only what cannot
-// end it:
+// Finds out what the threads of a client are doing (ADR 15). A method that can end a process is used only if the node
+// need not keep running:
 //
 //            always                       only if it may end
 //   Go       its pprof port, if open      SIGABRT, at which the runtime prints all goroutines and exits

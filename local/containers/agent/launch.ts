@@ -1,6 +1,6 @@
 // Starts the container of the *engine agent*, and connects to it. That is Trellis' helper in Docker or Podman, which
-// tunnels connections to the nodes and injects faults. The *owner* is a label on all that the engine has of one
-// testnet.
+// tunnels connections to the nodes and injects faults. The *owner* is a label that marks all of one testnet's objects
+// in the engine.
 
 import { spawn } from 'node:child_process'
 import { connect } from 'node:http2'

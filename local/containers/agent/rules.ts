@@ -77,6 +77,8 @@ export class ContainerRules implements LinkRuleHolder {
     const hasMoved = this.#takeAddresses(network)
     await Promise.all(peers.map(each => each.#forgetNeighbours(this.#hosts)))
     await Promise.all(this.#all.values().map(each => each.#applyAll()))
+    // A rule fails if this container has run for too long without it. If the container has kept its addresses, the
+    // rules of its peers have stayed in force, and a peer's cut covers the same direction of the link.
     for (const each of this.#all.values())
       for (const kept of each.#inForce()) {
         const lapseMs = Date.now() - Math.max(network.startedAt, kept.startsAt ?? kept.putAt)

@@ -13,7 +13,7 @@ const SIGNAL_EXPLAINS_MS = 60_000
 const MEMORY_KILL_MS = 5_000
 /** The numbers of SIGHUP, SIGUSR1, SIGUSR2 and SIGWINCH, which do not ask a program to end. */
 const HARMLESS_SIGNALS = ['1', '10', '12', '28']
-/** Podman reports no signal before the end by `podman stop`, so these codes prove no crash there. */
+/** Podman reports no signal when `podman stop` ends a container, so there these exit codes do not count as a crash. */
 const CODES_OF_A_STOP = ['0', '130', '137', '143']
 
 /**

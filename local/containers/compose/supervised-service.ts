@@ -56,7 +56,7 @@ export function withSupervisor(
     labels: { ...service.labels, [NODE_OF_CONTAINER_LABEL]: name },
     environment: { ...environment, ...env },
     cap_add: [...new Set([...cap_add, ...capAdd])],
-    // The node supervisor restarts the program instead of the engine, so that a fault lasts and each crash is recorded.
+    // The node supervisor, not the engine, restarts the program, so that a fault lasts and each crash is recorded.
     restart: 'no',
     stop_signal: 'SIGTERM',
     tty: false,

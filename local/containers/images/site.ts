@@ -107,7 +107,7 @@ export class ImageSite implements NodeSite {
     return this.#session.close()
   }
 
-  /** Starts the engine agent, creates the network, and starts each node's container, whose node then still waits. */
+  /** Starts the engine agent, creates the network, and starts the containers. The nodes in them do not start yet. */
   async #createAll(signal: AbortSignal): Promise<void> {
     const { folder, record } = this.#options
     const names = record.nodes.map(({ name }) => name)
@@ -173,7 +173,7 @@ export class ImageSite implements NodeSite {
       'group',
       groupName,
     )
-    // The numeric user of the first container comes first, because another image may not know that user's name.
+    // The numeric user of the node's first container is preferred, because another image may not know the user's name.
     const imageUser =
       this.#handleOf(name).user ??
       (await ensureImage(engine, required(groupImage(spec, group), 'the image of group', groupName))).Config.User ??
@@ -204,7 +204,7 @@ export class ImageSite implements NodeSite {
     const image = (await ensureImage(this.#session.engine, Image)).Config
     const configs = build ? this.#configsOf(withBuild(this.#testnet, build)) : this.#configs
     const config = required(configs.get(node.name), 'the configuration of node', node.name)
-    // The filter of API methods is off, because only this user can reach the client's API.
+    // The filter of API methods is off, because the client's ports are forwarded only to this machine's loopback.
     const own = config.client && {
       client: { ...config.client, filter: undefined },
       ...(!('clientDir' in config) && { dataPaths: dataPathsOf(place, ownImage) }),
@@ -247,7 +247,7 @@ export class ImageSite implements NodeSite {
 
   /**
    * Creates a container, and returns its id. It replaces a container of the same name, and takes over the files that
-   * this has added outside its volumes.
+   * the old container has added outside its volumes.
    */
   async #create({ options, volumes, files }: ReturnType<typeof planContainer>, more: ContainerCreateOptions) {
     const { engine, labels: Labels } = this.#session

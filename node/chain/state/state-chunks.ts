@@ -1,6 +1,6 @@
-// A state in chunks that are verified one by one. A chunk describes one subtree: by its accounts if they are few, else
-// by the roots of its halves. So the receiver, who starts with the state root, knows the root of every chunk before it
-// asks for it.
+// Splits a state into chunks that are verified one by one. A chunk describes one subtree: by its accounts if they are
+// few, else by the roots of its halves. So the receiver, who starts with the state root, knows the root of every chunk
+// before it asks for it.
 import { digest2Bytes32 } from '@chainsafe/as-sha256'
 import { BranchNode } from '@chainsafe/persistent-merkle-tree'
 import { equalBytes } from '../hex.ts'

@@ -195,9 +195,6 @@ class CasperStack implements Stack {
     this.#gossip?.resume()
   }
 
-  /** Does nothing. The node drops peers with a low score, and gossip treats all others alike. */
-  scored(): void {}
-
   /** The parts that `start` creates. */
   get #started() {
     return {

@@ -3,7 +3,6 @@
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
 import { multiaddr } from '@multiformats/multiaddr'
 import { withoutNatMark } from '../../../api/configs/nat-address.ts'
-import { dropOldest } from '../../../foundation/bounded-map.ts'
 import type { CompactRelay } from '../../gossip/compact/relay.ts'
 import { acceptable } from '../../peers/exchange.ts'
 import {
@@ -33,17 +32,12 @@ import { type GossipsubStackOptions, protocolNames } from './options.ts'
 import { RecordTable } from './records.ts'
 import { ask, serveStream } from './requests.ts'
 import { GossipRouter, messageId } from './router.ts'
-import { scoreThresholds } from './scoring.ts'
+import { appScoreOf, scoreThresholds } from './scoring.ts'
 
 /** The time between checks of gossip scores and streams. */
 const REVIEW_INTERVAL_MS = 2_000
 /** Identify and both gossip streams take a few round trips. A connection without them after this is closed. */
 const STREAMS_READY_MS = 15_000
-/**
- * The most peer scores that are stored for gossipsub. Only scores below zero are stored, also those of disconnected
- * peers.
- */
-const MAX_SCORES = 4_096
 const EXCHANGE_TIMEOUT_MS = 5_000
 
 /**
@@ -55,7 +49,7 @@ export async function createGossipsubStack(options: GossipsubStackOptions): Prom
   const id = peerIdFromPrivateKey(privateKey).toString()
   const connections = new ConnectionTable(id, now)
   const dialling = new Map<PeerId, Promise<void>>()
-  const scores = new Map<PeerId, number>()
+  const appScore = (peer: PeerId) => appScoreOf(options.scoreOf?.(peer) ?? 0)
   const names = protocolNames(options.genesisHash)
   const gater = connectionGater({
     connections,
@@ -65,8 +59,8 @@ export async function createGossipsubStack(options: GossipsubStackOptions): Prom
     identified: options.onIdentified ?? (() => {}),
     dialling,
   })
-  const host = await createHost(options, privateKey, names, gater, peer => scores.get(peer) ?? 0)
-  return new GossipsubStack(id, options, host, connections, dialling, scores)
+  const host = await createHost(options, privateKey, names, gater, appScore)
+  return new GossipsubStack(id, options, host, connections, dialling, appScore)
 }
 
 class GossipsubStack implements Stack {
@@ -76,7 +70,7 @@ class GossipsubStack implements Stack {
   readonly #host: Host
   readonly #connections: ConnectionTable
   readonly #dialling: Map<PeerId, Promise<void>>
-  readonly #scores: Map<PeerId, number>
+  readonly #appScore: (peer: PeerId) => number
   readonly #names: ReturnType<typeof protocolNames>
   readonly #limits: ReturnType<typeof methodLimits>
   readonly #rates: MessageRates<keyof typeof peerRates>
@@ -94,14 +88,14 @@ class GossipsubStack implements Stack {
     host: Host,
     connections: ConnectionTable,
     dialling: Map<PeerId, Promise<void>>,
-    scores: Map<PeerId, number>,
+    appScore: (peer: PeerId) => number,
   ) {
     this.id = id
     this.#options = options
     this.#host = host
     this.#connections = connections
     this.#dialling = dialling
-    this.#scores = scores
+    this.#appScore = appScore
     this.#now = options.now ?? Date.now
     this.#names = protocolNames(options.genesisHash)
     this.#limits = methodLimits(options.config.genesis.maxBlockBytes)
@@ -234,13 +228,6 @@ class GossipsubStack implements Stack {
     return this.#records.all()
   }
 
-  scored(peer: PeerId, score: number): void {
-    this.#scores.delete(peer)
-    if (score === 0) return
-    this.#scores.set(peer, score)
-    dropOldest(this.#scores, MAX_SCORES)
-  }
-
   #createRelay(events: StackEvents, stackView: StackView): CompactRelay {
     return relayCompactly(this.#host.router, this.#names, {
       maxBlockBytes: this.#options.config.genesis.maxBlockBytes,
@@ -272,7 +259,7 @@ class GossipsubStack implements Stack {
   /** Reports peers that gossipsub ignores, and disconnects those without gossip streams. */
   #reviewPeers(events: StackEvents): void {
     for (const peer of this.#connections.infos()) {
-      if (this.#router.score(peer.id) - (this.#scores.get(peer.id) ?? 0) < scoreThresholds.graylistThreshold) {
+      if (this.#router.score(peer.id) - this.#appScore(peer.id) < scoreThresholds.graylistThreshold) {
         events.onMisbehaviour(peer.id, 'gossip-graylisted')
       }
       if (this.#router.hasStreams(peer.id)) continue

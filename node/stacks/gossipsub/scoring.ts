@@ -2,7 +2,7 @@
 //
 // Calibration: a well-behaved mesh peer reaches about +10 over all topics, a quarter of it for time in the mesh (P1)
 // and the rest for first deliveries (P2). One invalid block costs 10 (no more gossip with the peer), two cost 40 (its
-// RPCs are ignored). The node's own score of the peer (node/peers/score.ts, -100 to 0) is added unchanged (P5).
+// RPCs are ignored). The node's own score of the peer (node/peers/score.ts, -100 to 0) is added to that (P5).
 import { type Topic, topics } from '../../port/stack.ts'
 
 /** Counters decay once per interval. The library's minimum is one second. */
@@ -30,6 +30,12 @@ export const scoreThresholds = {
   /** Median mesh score below which better peers are grafted: a mesh of fresh or useless peers. */
   opportunisticGraftThreshold: 1,
 }
+
+/**
+ * Returns P5 for the node's own score of a peer. That score decays without ever reaching zero, and gossipsub keeps every
+ * peer with a negative score out of its mesh. So a tiny score counts as zero.
+ */
+export const appScoreOf = (score: number): number => (score > -DECAY_TO_ZERO ? 0 : score)
 
 export interface ScoreInit {
   readonly degree: number

@@ -10,7 +10,7 @@ import {
   until,
 } from '../../../test/fixtures/node/stacks.ts'
 import { PeerKeeper } from '../../peers/keeper.ts'
-import { BAN_BELOW, HALF_LIFE_MS } from '../../peers/score.ts'
+import { BAN_BELOW, HALF_LIFE_MS, PeerScores } from '../../peers/score.ts'
 import { topicLimits } from '../limits.ts'
 import { rpcLimit } from './limits.ts'
 import { protocolNames } from './options.ts'
@@ -265,6 +265,21 @@ describe('connections', () => {
       () => b.connected.length === 2,
       () => b.connected,
     )
+  })
+
+  test('the routing score of a peer decays with the score of the node, until it is no longer negative', async () => {
+    let now = 0
+    const scores = new PeerScores()
+    const a = await start()
+    const b = await start({ stack: { scoreOf: peer => scores.score(peer, now) } })
+    scores.offend(a.stack.id, 'wrong-network', now)
+    await b.stack.connect(a.address, dial)
+    const routingScore = () => b.stack.routingScore!(a.stack.id)
+    await expect.poll(routingScore).toBe(-50)
+    now += 3 * HALF_LIFE_MS
+    await expect.poll(routingScore).toBe(-6.25)
+    now += 10 * HALF_LIFE_MS
+    await expect.poll(routingScore).toBeGreaterThanOrEqual(0)
   })
 
   test('a node of another chain cannot send requests', async () => {

@@ -198,10 +198,6 @@ class KademliaStack implements Stack {
     this.#parts?.synchronizer.resume()
   }
 
-  scored(): void {
-    // Relaying does not depend on scores.
-  }
-
   #announce(relays: Relays, hash: string, holders: readonly PeerId[]): Promise<number> {
     const request = { sender: this.#identity.sender, blockHashes: [Buffer.from(hash, 'hex')] }
     return relays.spread(hash, holders, ({ channel }) => channel.call(gossipService.NewBlocks, request, newsOptions))

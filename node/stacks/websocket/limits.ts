@@ -18,7 +18,7 @@ export const peerRates = { ...messageRates, compact: compactRate, control: contr
 /** The most bytes that were passed to the socket and are not sent yet. Urgent messages cannot overtake them. */
 export const MAX_IN_FLIGHT_BYTES = 64 * KIB
 
-/** Returns the queue limits for a slow peer. All queues share the memory of announcements, but not of answers. */
+/** Returns the queue limits for a slow peer. The queues of all peers share one copy of an announcement. */
 export const outboxRoom = (longestMessage: number): LaneLimits => ({
   consensus: { items: 8_192, bytes: 4 * MIB },
   block: { items: 256, bytes: Math.max(16 * MIB, 2 * longestMessage) },

@@ -245,9 +245,6 @@ export class WebsocketNode implements Stack {
     return this.#connections.traffic.totals()
   }
 
-  /** Does nothing, because flooding sends to every peer, whatever its score. */
-  scored(): void {}
-
   async #dial(peer: PeerAddress, { timeoutMs, signal: callerSignal }: RequestOptions): Promise<void> {
     const deadline = AbortSignal.timeout(timeoutMs)
     const signal = callerSignal === undefined ? deadline : AbortSignal.any([deadline, callerSignal])
@@ -317,7 +314,7 @@ export class WebsocketNode implements Stack {
     }
   }
 
-  /** Decodes and dispatches a peer's message, but skips a duplicate undecoded. An invalid one ends the connection. */
+  /** Decodes and dispatches a peer's message, unless it is a duplicate. An invalid message ends the connection. */
   #read(peer: Peer, text: Buffer): void {
     const head = headOf(text)
     if (head !== null && this.#flooding.repeats(head.topic, head.id, peer.id)) {

@@ -103,5 +103,7 @@ export class Peer {
 export function closeSocket(socket: WebSocket, reason: string): void {
   const timer = setTimeout(() => socket.terminate(), CLOSE_TIMEOUT_MS)
   socket.once('close', () => clearTimeout(timer))
-  socket.close(1000, Buffer.from(reason).toString('latin1', 0, MAX_REASON_BYTES))
+  // A reason must be valid UTF-8, so it is cut after a whole character. `close` throws for one above 123 bytes.
+  const { read } = new TextEncoder().encodeInto(reason, new Uint8Array(MAX_REASON_BYTES))
+  socket.close(1000, reason.slice(0, read))
 }

@@ -1,10 +1,12 @@
 // Inbound connections that have passed TLS and are not peers yet.
 // @module-tag gate
+import { once } from 'node:events'
 import { afterEach, expect, test } from 'vitest'
 import { type NodeOptions, startNode, type TestNode, until } from '../../../test/fixtures/node/stacks.ts'
 import { introduce, silent, upgraded } from '../../../test/fixtures/node/websocket-peers.ts'
 import { INBOUND_SLACK } from '../limits.ts'
 import { MAX_VERSION_BYTES } from './limits.ts'
+import { closeSocket } from './peer.ts'
 
 const closers: (() => unknown)[] = []
 afterEach(async () => {
@@ -68,6 +70,15 @@ test('a peer that sends nothing for four seconds is dropped, but not reported', 
     () => node.stack.peers(),
   )
   expect([node.disconnected[0]!.reason, node.offences]).toEqual(['dead link', []])
+})
+
+test('a long reason for closing is cut after a whole character', async () => {
+  const socket = await upgraded(await victim({}))
+  const closed = once(socket, 'close')
+  closeSocket(socket, `a${'€'.repeat(100)}`)
+  // The other end repeats the code and the reason in its answer.
+  const [code, reason] = await closed
+  expect([code, String(reason)]).toEqual([1000, `a${'€'.repeat(39)}`])
 })
 
 test('a long message before VERSION is refused before it is complete', async () => {

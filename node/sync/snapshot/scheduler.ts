@@ -107,7 +107,8 @@ export class SnapshotScheduler {
         this.#failed(event.peer, now)
         break
       case 'tick':
-        // Only a long time alone starts the wait again: a peer that keeps reconnecting must not prolong it.
+        // The next peer restarts the wait only if the download has already stalled and no peer is left. Otherwise a
+        // peer that keeps reconnecting could prolong the wait.
         this.#isAlone ||= this.#sources.size === 0 && now - this.#waitingSince >= SNAPSHOT_STALL_MS
     }
   }

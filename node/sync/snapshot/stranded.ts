@@ -3,8 +3,8 @@ import type { Chain } from '../../chain/index.ts'
 import { baseHeightOf, type Status } from '../messages.ts'
 
 /**
- * How long a node is stranded without a block from sync before it takes a snapshot: a peer with the blocks may
- * still connect.
+ * A stranded node takes a snapshot when sync has brought no block for this long. It waits because a peer with the
+ * blocks may still connect.
  */
 export const STRANDED_MS = 5_000
 

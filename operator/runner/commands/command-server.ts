@@ -1,6 +1,6 @@
-// The only program of Trellis in a pod of steps and checks. `command-server.js --install FOLDER` copies it there with
-// Node.js, and `command-server.js DIGEST` runs commands for the runner, whose token has that digest. So the pod
-// contains no credential.
+// The only program of Trellis in a pod of steps and checks. `command-server.js --install FOLDER` copies this program
+// and Node.js into the folder. `command-server.js DIGEST` runs commands for the runner. It gets only the digest of the
+// runner's token, so that the pod contains no credential.
 import { copyFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { listen } from '../../../foundation/net/http-listener.ts'

@@ -20,7 +20,7 @@ export function podRelayRows(
       holders().map(({ adminUrl: base, adminToken: token }) => {
         const call = () =>
           callNode({ base, token, method, path: `${RELAY_ROWS_ROUTE}/${encodeURIComponent(id)}`, body }, options)
-        // A kill of the program at the same moment closes the connections to its port.
+        // The call is retried once, because a kill of the program at the same moment resets the connection.
         return call().catch(error => (error.code === 'ECONNRESET' ? call() : Promise.reject(error)))
       }),
     )

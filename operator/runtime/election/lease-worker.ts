@@ -10,7 +10,7 @@ import { credentials } from '../credentials.ts'
 import { Leader } from './leader.ts'
 import { HEARTBEAT_MS, type LeaseListener, type LeaseWorkerInput, processClockMs } from './leader-thread.ts'
 
-/** The main thread counts as hung after so many heartbeats. The thread then ends, so that another replica can lead. */
+/** If the main thread misses this many heartbeats, this worker ends, so that another replica can lead. */
 const MAX_MISSED_BEATS = 60
 
 const { options, writesUntil, missedBeats } = workerData as LeaseWorkerInput

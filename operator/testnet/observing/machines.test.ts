@@ -34,11 +34,15 @@ describe('a machine counts as lost', () => {
     expect(lost(34_000)).toEqual(new Map())
   })
 
-  test('but not when the leases were not watched', () => {
+  test.each(['listed', 'watching'] as const)('but not between a broken watch and the note "%s"', recovery => {
     const machines = new Machines()
     machines.renewed(lease('a', '1'), 0)
-    machines.listening(60_000)
+    machines.watchChanged('broke', 5_000)
+    expect(machines.lost([node('a', 'True')], 59_000)).toEqual(new Map())
+    machines.watchChanged(recovery, 60_000)
     expect(machines.lost([node('a', 'True')], 61_000)).toEqual(new Map())
+    // A watch that follows another without a break does not restart the time.
+    machines.watchChanged('watching', 80_000)
     expect(machines.lost([node('a', 'True')], 86_000).size).toBe(1)
     machines.removed(lease('a', '1'))
     expect(machines.lost([node('a', 'True')], 86_000).size).toBe(0)

@@ -1,5 +1,6 @@
 // Detects lost machines of the cluster. A kubelet renews its lease every ten seconds. Kubernetes itself reports a node
 // as not ready only after 40 s, which is too late for a testnet's status. Pure, except for its own table.
+import type { InformerNote } from '../../runtime/informers/informer.ts'
 import type { KubeNode, Lease } from '../../runtime/resource.ts'
 
 /** A machine counts as lost after this time, which allows for two missed renewals and some tolerance. */
@@ -10,6 +11,7 @@ export class Machines {
    * The last renewal of each machine, and when this process saw it. Clocks of different machines are never compared.
    */
   readonly #renewals = new Map<string, { readonly renewTime: string; readonly seenAt: number }>()
+  /** Since when the leases have been watched without a break. It is infinite while the watch is broken. */
   #listeningSince = Number.NEGATIVE_INFINITY
 
   /** Notes that a lease was added or changed. `now` is in monotonic milliseconds. */
@@ -23,11 +25,11 @@ export class Machines {
     this.#renewals.delete(metadata.name)
   }
 
-  /**
-   * Notes that the watch of the leases works again. Renewals that were missed until now say nothing about the machines.
-   */
-  listening(now: number): void {
-    this.#listeningSince = now
+  /** Notes what happened to the watch of the leases. Renewals that it has missed say nothing about the machines. */
+  watchChanged(kind: InformerNote['kind'], now: number): void {
+    const wasBroken = this.#listeningSince === Number.POSITIVE_INFINITY
+    if (kind === 'broke') this.#listeningSince = Number.POSITIVE_INFINITY
+    else if (wasBroken || kind === 'listed') this.#listeningSince = now
   }
 
   /** Returns the reason for each lost machine, by its name. */

@@ -95,7 +95,10 @@ test.each([
 ])('rounds for %j are %i ms apart', (of, expected) => expect(pollIntervalMs(of)).toBe(expected))
 
 describe('rounds', () => {
-  test('include one that is old enough to judge growth, and end without followers', async () => {
+  test.each([
+    { apartMs: 200, between: 4 },
+    { apartMs: 800, between: 16 },
+  ])('include one about $apartMs ms old to judge growth, and end without followers', async ({ apartMs, between }) => {
     let height = 0
     const address = await node(() => JSON.stringify(status('f-0', ++height)))
     const stop = new AbortController()
@@ -109,16 +112,16 @@ describe('rounds', () => {
         round => round.get('f-0')?.status?.head.height,
       )
     const first = next()
-    poller.follow('n/net', { testnet: 'net', targets: [{ name: 'f-0', ...address }], intervalMs: 40, apartMs: 200 })
+    poller.follow('n/net', { testnet: 'net', targets: [{ name: 'f-0', ...address }], intervalMs: 40, apartMs })
     await first
     expect(heights()).toEqual([undefined, 1])
     await next()
     expect(heights()).toEqual([1, 2])
-    for (let count = 0; count < 10; count++) await next()
+    for (let count = 0; count < 18; count++) await next()
     const [earlier, latest] = heights() as [number, number]
-    expect(latest).toBe(12)
-    // The newest round that is at least 160 ms old.
-    expect(latest - earlier).toBe(4)
+    expect(latest).toBe(20)
+    // The earlier round is the newest one whose age is at least 80% of `apartMs`.
+    expect(latest - earlier).toBe(between)
     poller.forget('n/net')
     expect(heights()).toEqual([undefined, undefined])
   })

@@ -48,7 +48,7 @@ export interface PollAssignment {
   /** The node supervisors of the pods that run but are not ready. Each target has the name of its pod. */
   readonly unready?: readonly PollTarget[]
   readonly intervalMs: number
-  /** The two rounds by which the chain's growth is judged are at least this far apart. */
+  /** The two rounds by which the chain's growth is judged are about this far apart. */
   readonly apartMs: number
 }
 
@@ -77,6 +77,7 @@ interface PolledTestnet {
   readonly first: PromiseWithResolvers<void>
   /**
    * The rounds, the oldest first. The first is the newest one that is old enough to judge growth by, if there is one.
+   * Older ones are dropped, so there are at most about `maxMs / firstMs` of `pollTimes`.
    */
   history: Round[]
   readonly names: BranchNames
@@ -95,8 +96,6 @@ export interface PollerOptions {
   readonly now?: () => number
 }
 
-/** At most this many rounds are kept of a testnet. */
-const MAX_ROUNDS = 8
 /** A round counts as old enough after this share of `apartMs`, because rounds begin with some jitter. */
 const NEARLY = 0.8
 
@@ -225,7 +224,7 @@ export class NodePoller {
     const statuses = [...answers.values()].flatMap(({ status }) => status ?? [])
     entry.branches = statusBranches(entry.names, statuses)
     const far = entry.history.findLastIndex(({ at }) => at <= began - following.apartMs * NEARLY)
-    entry.history.splice(0, Math.max(far, entry.history.length - MAX_ROUNDS, 0))
+    entry.history.splice(0, Math.max(far, 0))
     this.#scheduleRound(key, entry)
     entry.first.resolve()
     this.#options.onRound(key)

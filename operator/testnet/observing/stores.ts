@@ -105,16 +105,12 @@ function testnetOf({ regarding }: Event, stores: InformerSet): string | undefine
 
 /** Returns the informer of the cluster's Nodes. */
 function watchMachines(informers: InformerSet, machines: Machines): Informer<KubeNode> | undefined {
-  let broken = false
   const [nodes] = informers.add(resources.nodes, { trim: trimNode })
   informers.add(resources.leases, {
     selection: { namespace: NODE_LEASES },
     onChange: ({ kind, object }) =>
       kind === 'deleted' ? machines.removed(object) : machines.renewed(object, performance.now()),
-    onNote: ({ kind }) => {
-      if (kind !== 'broke' && (broken || kind === 'listed')) machines.listening(performance.now())
-      broken = kind === 'broke'
-    },
+    onNote: ({ kind }) => machines.watchChanged(kind, performance.now()),
   })
   return nodes
 }

@@ -36,7 +36,7 @@ interface LockedSpec {
   readonly changes: readonly string[]
 }
 
-/** Chooses the spec that the operator applies to each Testnet: the current one, or the one that an experiment has locked. */
+/** Chooses the spec that the operator applies to each Testnet: the current one, or one that an experiment locked. */
 export class LockedSpecs {
   readonly #cache = new RecentMap<string, LockedSpec>(MAX_CACHED)
   /** The specs that Testnets have really had, by uid and digest. */

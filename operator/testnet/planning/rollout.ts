@@ -16,7 +16,7 @@ const STEP_SHARE = 0.05
 const MAX_REPLACED = 10
 /** A node that was not ready for so long before the rollout began does not delay it. */
 const DOWN_BEFORE_MS = 30_000
-/** After so long, or so many block intervals, a step counts as paused. */
+/** A step is overdue after this time or after PATIENCE_BLOCKS block intervals, whichever is longer. */
 const PATIENCE_MS = 45_000
 const PATIENCE_BLOCKS = 20
 
@@ -149,7 +149,7 @@ function whatStepWaitsFor(states: readonly GroupRollout[], chain: ChainHealth, n
   // A chain that stood still before the rollout began does not delay it: the new revision may fix it.
   const stoodStill = Number.isFinite(chain.headAgeMs) && now - chain.headAgeMs < began - patienceMs(chain)
   if (chain.still !== undefined && !stoodStill) return chain.still
-  // Kubernetes drops fractions of a second.
+  // One second is added, because Kubernetes rounds its times down to whole seconds.
   const settled = Math.max(0, ...states.flatMap(({ pods }) => pods.filter(isReady).map(readinessSince))) + 1_000
   return (chain.earlierAt ?? 0) < settled ? 'the height to advance since the last step' : undefined
 }

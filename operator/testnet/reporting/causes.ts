@@ -28,7 +28,7 @@ export interface CauseInput {
   readonly rounds?: Pick<Rounds, 'latest' | 'troubles'>
 }
 
-/** Binding volumes and placing pods usually takes less. Until then a pod that waits for them is not reported. */
+/** A pod that waits for a volume or a machine is reported only after this time, because that usually takes less. */
 const PLACED_WITHIN_MS = 5_000
 /** A machine receives the Secrets and ConfigMaps of a new pod within this time, even when it is busy. */
 const SYNCED_WITHIN_MS = 25_000

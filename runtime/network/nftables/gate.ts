@@ -12,9 +12,9 @@ const ANY = 'ip daddr & 0.0.0.0'
 export const REMOVE_GATE = `add table ${TABLE}\ndelete table ${TABLE}\n`
 
 /**
- * Returns the script for `nft -f`. A closed gate stays closed when it is applied again. Peers can connect meanwhile,
- * and TCP sends their first bytes again.
- * @param ports those at which clients listen for peers; without any, all but DNS is held
+ * Returns the script for `nft -f`. Applying it again leaves a closed gate closed. Peers can connect while the gate is
+ * closed, but their first bytes are dropped, and TCP resends them.
+ * @param ports the ports at which clients listen for peers; if there are none, the gate blocks all TCP and UDP but DNS
  * @param until when the gate stops taking orders, milliseconds since the epoch
  * @param spared the IPv4 addresses whose packets always pass
  */

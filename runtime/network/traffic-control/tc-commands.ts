@@ -104,7 +104,7 @@ function tbf({ rate }: ClassSettings, mtu: number): string {
 
 function netem(shape: ClassSettings, mtu: number): string {
   const { delayMs, jitterMs, correlation, reordering, corruption, rate, ...others } = shape
-  // A property of a class that no scheduler applies does not compile.
+  // This line stops compiling if `ClassSettings` gets a property that no scheduler applies.
   others satisfies Record<string, never>
   const delay = `delay ${microseconds(delayMs)}`
   const jitter = jitterMs > 0 ? ` ${microseconds(jitterMs)}` : ''

@@ -85,7 +85,8 @@ async function fromConfigMaps(
   try {
     const journal = await readStoredJournal(cluster.api, finished, signal)
     const record = parseJournal(journal)
-    // A journal that is cut off is of no use if the run was refused, or if its runner has judged more than was copied.
+    // A journal that is cut off is of no use in two cases: the run has passed, so its runner has judged more than was
+    // copied, or the run has neither a verdict nor a fault window, as after a refusal.
     const isPartial = finished.status?.verdict ? finished.status.phase === 'Passed' : record.windows.length === 0
     if (record.cutOffAt !== undefined && isPartial) return undefined
     return { record, journal, logs: [] }

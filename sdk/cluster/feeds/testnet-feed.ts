@@ -118,9 +118,9 @@ export class ClusterTestnet {
     while (!signal.aborted) {
       try {
         const names = (await operator.nodes(testnet, signal)).slice(0, MAX_FOLLOWED).map(each => each.name)
-        await this.#stream(names)
+        const ending = await this.#stream(names)
         failures = 0
-        this.#whySilent = 'ended the stream'
+        if (ending === 'ended') this.#whySilent = 'ended the stream'
       } catch (error) {
         if (signal.aborted) return
         this.#whySilent = error instanceof OperatorSilent ? error.message : (error as Error).message
@@ -132,7 +132,7 @@ export class ClusterTestnet {
   }
 
   /** Reads the stream until the operator ends it, or until the set of nodes changes. @throws OperatorSilent */
-  async #stream(names: readonly string[]): Promise<void> {
+  async #stream(names: readonly string[]): Promise<'ended' | 'nodes-changed'> {
     const { operator, namespace, name, signal, emit, onChange } = this.#options
     const nodesChanged = new AbortController()
     const until = AbortSignal.any([signal, nodesChanged.signal])
@@ -161,6 +161,7 @@ export class ClusterTestnet {
     await operator.follow({ namespace, name }, names, until, { onEvent, onBytes }).catch(error => {
       if (!nodesChanged.signal.aborted || signal.aborted) throw error
     })
+    return nodesChanged.signal.aborted ? 'nodes-changed' : 'ended'
   }
 
   /**

@@ -23,7 +23,7 @@ const THREADS_WITHIN_MS = 15_000
 
 /**
  * Returns what a Job uses to keep its evidence. `place` is undefined in a cluster without a store, and the runner then
- * writes no folder.
+ * uploads nothing.
  */
 export function jobEvidence(
   place: ResultPlace | undefined,

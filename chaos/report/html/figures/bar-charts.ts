@@ -2,6 +2,7 @@
 
 import { h } from 'preact'
 import { plural, span } from '../../../../foundation/text/format.ts'
+import { deepestReorgs } from '../../../history/chain/reorgs.ts'
 import type { RunHistory } from '../../../history/history.ts'
 import { findLimit } from '../../../model/limits.ts'
 import { Chart, RowLabel } from '../../charts/axes.ts'
@@ -33,14 +34,17 @@ interface NodeReorgs {
 }
 
 /** Sums up the reorgs of each node since the first fault. The node with the deepest reorg comes first. */
-function reorgsByNode({ events, faults }: RunHistory): NodeReorgs[] {
-  const nodes = new Map<string, NodeReorgs>()
-  for (const { node, event } of events('reorg')) {
-    if (!faults || event.at < faults.from) continue
-    const { deepest, count } = nodes.get(node) ?? { deepest: 0, count: 0 }
-    nodes.set(node, { node, deepest: Math.max(deepest, event.depth), count: count + 1 })
-  }
-  return [...nodes.values()].sort((a, b) => b.deepest - a.deepest)
+function reorgsByNode(history: RunHistory): NodeReorgs[] {
+  const { events, faults } = history
+  if (!faults) return []
+  const reported = Map.groupBy(
+    events('reorg').filter(({ event }) => event.at >= faults.from),
+    ({ node }) => node,
+  )
+  // A reorg that only the samples show has no event.
+  return [...deepestReorgs(history, { from: faults.from, to: Infinity })]
+    .map(([node, deepest]) => ({ node, deepest, count: reported.get(node)?.length ?? 1 }))
+    .sort((a, b) => b.deepest - a.deepest || a.node.localeCompare(b.node, 'en', { numeric: true }))
 }
 
 /** Shows the deepest reorg of each node since the first fault, beside the experiment's limit. */

@@ -39,7 +39,7 @@ interface LineChartProps extends OverTimeProps {
 
 function LineChart({ label, history, lines, axis, floor }: LineChartProps) {
   const values = lines.flatMap(({ points }) => points.map(({ value }) => value))
-  const lowest = floor ?? Math.min(...values)
+  const lowest = floor ?? values.reduce((a, b) => Math.min(a, b), Infinity)
   const [low, high] = Number.isFinite(lowest) ? [lowest, Math.max(largest(values) ?? lowest, lowest + 1)] : [0, 1]
   const y = scale(low, high, BOTTOM, TOP)
   return h(

@@ -17,8 +17,8 @@ const RESERVE_RETRY_MS = 5_000
 const MAX_CIRCUITS = 32
 
 const transportOptions = {
-  // This filter hides all relays from the library's own search. Otherwise our reservation would join one of the
-  // library's, which is rejected.
+  // This filter hides all relays from the library's own search. Otherwise our attempt to reserve a slot would be merged
+  // with one of the library's attempts, which is rejected.
   discoveryFilter: { has: () => true, add: () => {}, remove: () => {} },
   // No reservation may wait: the library empties its queue after each success.
   reservationConcurrency: MAX_ROSTER,
@@ -87,8 +87,8 @@ export class Circuits implements Traversal {
   }
 
   /**
-   * Ends a relayed connection after the time of a punch. One without limits from its relay ends immediately, because
-   * libp2p would use it for gossip and requests.
+   * Ends a relayed connection after `PUNCH_TIMEOUT_MS`. If its relay has set no limits on it, it ends immediately,
+   * because libp2p would use it for gossip and requests.
    */
   #confine(circuit: Connection): void {
     const end = (): void => circuit.abort(new Error('a relayed connection is only for a hole punch'))

@@ -64,7 +64,7 @@ export function encryption(components: NoiseComponents): ConnectionEncrypter {
 }
 
 /**
- * A member of the library's stream that is not in libp2p's interface. No connection opens when an upgrade removes it.
+ * A member of the library's stream that is not in libp2p's interface. If a new version removes it, no connection opens.
  */
 interface WithDecoder {
   readonly decoder: { lengthDecoder(buffered: { readonly byteLength: number }): number }
