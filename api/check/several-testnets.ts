@@ -102,7 +102,7 @@ export const checkDependsOn = ({ spec }: Testnet): RuleViolation[] =>
   )
 
 /** Checks the bridges of a Testnet, as far as that needs no other Testnet. */
-export const checkBridges = ({ spec }: Testnet): RuleViolation[] =>
+export const checkBridgeSettings = ({ spec }: Testnet): RuleViolation[] =>
   (spec.bridges ?? []).flatMap((bridge, index) => [
     ...checkBridgeFields(bridge, ['spec', 'bridges', index]),
     ...when(

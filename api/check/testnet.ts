@@ -28,7 +28,7 @@ import { checkJoins } from './joins.ts'
 import { checkNetwork } from './network.ts'
 import { checkPeers } from './peers.ts'
 import { checkResolved } from './resolved.ts'
-import { checkBridges, checkDependsOn } from './several-testnets.ts'
+import { checkBridgeSettings, checkDependsOn } from './several-testnets.ts'
 import { checkVariations } from './variations.ts'
 
 /** Returns all violations of a Testnet that matches the schema. */
@@ -40,7 +40,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     const own = checkAttached(testnet)
     // The rules of a topology need the number of nodes.
     const ofTopology = groups.every(({ nodes }) => nodes) ? [checkNetwork, checkPeers] : []
-    const ofAnyTestnet = [checkProtocol, checkCalendar, checkReleases, checkBridges, checkScripts, checkPlatform]
+    const ofAnyTestnet = [checkProtocol, checkCalendar, checkReleases, checkBridgeSettings, checkScripts, checkPlatform]
     return own.length > 0 ? own : [checkGroups, ...ofTopology, ...ofAnyTestnet].flatMap(check => check(testnet))
   }
   return [
@@ -64,7 +64,7 @@ export function checkTestnet(testnet: Testnet): RuleViolation[] {
     ...checkReleases(testnet),
     ...checkServiceSettings(testnet),
     ...checkDependsOn(testnet),
-    ...checkBridges(testnet),
+    ...checkBridgeSettings(testnet),
     ...checkScripts(testnet),
     ...checkPlatform(testnet),
     ...checkVariations(testnet),

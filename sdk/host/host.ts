@@ -240,7 +240,7 @@ export class LibraryHost implements Handlers {
   async keep(): Promise<void> {
     if (this.#ownRoot && !this.#settings.cluster)
       throw new UsageError(
-        'several Testnets that were started without the option `keep` cannot be kept, because `trellis down` would not find them',
+        'several Testnets that were started without the option `keep` cannot be kept, because no later command would find them',
         "start them with `keep: 'on-failure'` or `keep: 'always'`",
       )
     this.#owned?.detach?.()

@@ -31,6 +31,8 @@ interface Misses {
   readonly away: number
   /** The missed blocks that came while it was healthy. */
   readonly healthy: readonly BlockFacts[]
+  /** The blocks that came while it was healthy, and for which the nodes do not agree that they had its signature. */
+  readonly unclear: number
   /** The missed blocks that came before the run, when an earlier run may have kept it away. */
   readonly beforeRun: number
   /** The heights before the run for which the record does not say whether it signed. */
@@ -72,11 +74,7 @@ function judgeDowntime(history: RunHistory, punishment: Punishment, rule: Downti
   const windowsWithFaults = windows.filter(({ away }) => away > 0)
   if (windowsWithFaults.some(misses => countExcused(misses) > tolerated))
     return { ...passes(`${text}, after a fault had kept it away for too much of the signing window`), nodes: [name] }
-  if (
-    windowsWithFaults.some(
-      misses => countExcused(misses, misses.unrecordedBeforeRun + misses.unrecordedInRun) > tolerated,
-    )
-  )
+  if (windowsWithFaults.some(misses => countExcused(misses, countPossible(misses)) > tolerated))
     return doubts('missing-data', { ...failure, text: `${failure.text}, but the record lacks a part of that window` })
   const slowSigning = judgeMissesWhileHealthy(history, name, windows, rule, failure)
   if (slowSigning) return slowSigning
@@ -108,6 +106,10 @@ function countExcused({ away, beforeRun, healthy }: Misses, assumedMisses = 0): 
   const absent = away + beforeRun + assumedMisses
   return absent > 0 ? absent + Math.min(healthy.length, REPEATS) : 0
 }
+
+/** Counts the heights of a window that the record does not show as misses, but that would be excused if they were. */
+const countPossible = ({ unrecordedBeforeRun, unrecordedInRun, unclear, healthy }: Misses): number =>
+  unrecordedBeforeRun + unrecordedInRun + Math.min(unclear, Math.max(0, REPEATS - healthy.length))
 
 /**
  * Returns the answer if the misses of a window exceed the tolerated number only together with those of the healthy
@@ -163,6 +165,7 @@ function missesBefore(history: RunHistory, { name, height }: Punishment, { windo
     return {
       away: inside(missed.away).length,
       healthy: inside(missed.healthy),
+      unclear: inside(missed.unclear).length,
       beforeRun: inside(missedOld).length,
       unrecordedBeforeRun: oldHeights - inside(old).length,
       unrecordedInRun: end - start + 1 - oldHeights - inside(blocks).length,
@@ -195,17 +198,21 @@ function hasSignedInRun(history: RunHistory, name: string): boolean {
 /**
  * Returns the blocks that the validator missed while it was away, and while it was healthy. The chain counts the
  * signatures that the next proposer had. So under a fault a block counts as missed if any node lacked the signature, or
- * if no node reports on it. Otherwise it counts only if no node had the signature.
+ * if no node reports on it. Otherwise it counts only if no node had the signature, and is `unclear` if some lacked
+ * it or none reports on it.
  */
 function missedAmong(history: RunHistory, name: string, blocks: readonly BlockFacts[]) {
   const health = healthOf(history).get(name)
-  if (!health) return { away: [], healthy: [] }
+  if (!health) return { away: [], healthy: [], unclear: [] }
   const signed = (block: BlockFacts): boolean[] => signaturesOf(history, name, block)
   const isHealthy = ({ madeAt }: BlockFacts): boolean => isWithin(health, madeAt)
   const away = blocks.filter(
     block => !isHealthy(block) && (signed(block).includes(false) || !signed(block).includes(true)),
   )
+  const isUnclear = (block: BlockFacts): boolean => signed(block).includes(true) === signed(block).includes(false)
+  const reportsSignatures = blocks.some(block => signed(block).length > 0)
   return {
+    unclear: reportsSignatures ? blocks.filter(block => isHealthy(block) && isUnclear(block)) : [],
     // A validator is not healthy while the testnet starts either. Those misses count only if there are also some since
     // the first fault.
     away: away.some(({ madeAt }) => madeAt >= history.injecting) ? away : [],

@@ -343,6 +343,14 @@ const misses =
       if (event.kind === 'block')
         Object.assign(event, { unsigned: event.height >= from && event.height <= to ? ['key-d'] : [] })
   }
+/** These nodes report the signatures of the blocks at these heights otherwise. Undefined means not at all. */
+const reportsAt =
+  (heights: readonly number[], unsigned: string[] | undefined, nodes = ['a', 'b', 'c', 'd']): RecordChange =>
+  run => {
+    for (const { node, event } of run.events)
+      if (event.kind === 'block' && heights.includes(event.height) && nodes.includes(node))
+        Object.assign(event, { unsigned })
+  }
 const leaves = (height: number) => validatorsFrom(height, [2, 2, 2])
 const signsTwice: RecordChange = ({ events }) =>
   void events.push({ node: 'a', event: { kind: 'equivocation', at: 42_000, producer: 'key-d', height: 41 } as never })
@@ -366,6 +374,30 @@ describe('a jailing, where d is paused for the heights 21 to 40', () =>
       'promise',
       'faults made it miss 6 of 12 blocks, and the chain tolerates 6',
       misses(21, 26),
+      leaves(30),
+    ],
+    [
+      'after half of it, and a block whose signatures no node reports',
+      'missing-data',
+      'lacks a part',
+      misses(21, 26),
+      reportsAt([18], undefined),
+      leaves(30),
+    ],
+    [
+      'after half of it, and a block whose signature one node lacked',
+      'missing-data',
+      'lacks a part',
+      misses(21, 26),
+      reportsAt([18], ['key-d'], ['b']),
+      leaves(30),
+    ],
+    [
+      'after a few misses, however many blocks are unclear',
+      'promise',
+      'miss 3 of 12',
+      misses(21, 23),
+      reportsAt([14, 15, 16, 17, 18], undefined),
       leaves(30),
     ],
     ['of a validator that no fault has touched', 'promise', /c left.*miss 0 of 12/, validatorsFrom(30, [2, 2, 0, 2])],
