@@ -8,10 +8,9 @@ const specWith = (folder: string, script: string) => ({
 })
 
 test.each([
-  ['processes', {}, '../project/node.sh'],
-  ['containers', { image: 'chain:1' }, './node.sh'],
-])('the copy of an experiment on %s names the same files as the original', (_what, fields, script) => {
-  const groups = [{ name: 'a', client: {}, ...fields }]
-  const testnet = { spec: { chain: { protocol: 'exec' }, groups, scripts: [{ path: './node.sh' }] } } as Testnet
+  ['without scripts', [], '../project/node.sh'],
+  ['that ships a script', [{ path: './node.sh' }], './node.sh'],
+])('the copy of an experiment on a testnet %s names the same files as the original', (_what, scripts, script) => {
+  const testnet = { spec: { scripts } } as Testnet
   expect(movedSpec(specWith('.', './node.sh'), '/project', '/state', testnet)).toEqual(specWith('../project', script))
 })

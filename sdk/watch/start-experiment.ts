@@ -13,7 +13,6 @@ import { required } from '../../foundation/required.ts'
 import { claimed } from '../../local/state/experiment-claim.ts'
 import { testnetFolder, writeFileWhole } from '../../local/state/state-folder.ts'
 import { chooseTestnet } from '../../local/state/testnets.ts'
-import { usesEngine } from '../../testnet/containers/images.ts'
 import type { Cluster } from '../cluster/connect.ts'
 import { type ExperimentFile, readExperimentFile } from '../documents.ts'
 import { withPaths, wordFrom } from '../run-folder/paths.ts'
@@ -67,7 +66,7 @@ export async function startHere(root: string, testnet: string, file: string, env
 /** Returns the spec of an experiment in the folder `from`, with the relative paths that a copy in `to` needs. */
 export function movedSpec(spec: unknown, from: string, to: string, testnet: Testnet | undefined): object {
   // A container finds the scripts of its Testnet by the path as it is written, wherever the experiment's file is.
-  const shipped = testnet && usesEngine(testnet.spec) ? (testnet.spec.scripts ?? []) : []
+  const shipped = testnet?.spec.scripts ?? []
   const write = (path: string): string => {
     const word = wordFrom(from, path)
     return isAmongScripts(shipped, word) ? word : wordFrom(to, path)
