@@ -45,7 +45,7 @@ export const execHere =
     const lifeline = (child.stdio[3] as Duplex).on('error', () => {}).resume()
     const kill = (hasExited: boolean): void => {
       if (lifeline.writable) lifeline.end(keepsDaemons && hasExited ? 'keep\n' : '')
-      // Otherwise the watchdog is gone or was already told, so this process kills the group itself.
+      // Otherwise the watchdog is gone or already has the request, so this process kills the group itself.
       else if (child.pid !== undefined) sendSignal(-child.pid, 'SIGKILL')
     }
     return await new RunningCommand(child, { ...request, kill }).finish().finally(() => lifeline.destroy())
