@@ -3,19 +3,13 @@
 
 import { spawn } from 'node:child_process'
 import { closeSync, openSync, readFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { API_VERSION } from '../../api/parsing/metadata.ts'
-import { isAmongScripts } from '../../api/testnet/scripts.ts'
-import type { Testnet } from '../../api/testnet/testnet.ts'
-import type { Candidate } from '../../chaos/explore/candidate.ts'
 import { required } from '../../foundation/required.ts'
 import { claimed } from '../../local/state/experiment-claim.ts'
-import { testnetFolder, writeFileWhole } from '../../local/state/state-folder.ts'
-import { chooseTestnet } from '../../local/state/testnets.ts'
+import { testnetFolder } from '../../local/state/state-folder.ts'
 import type { Cluster } from '../cluster/connect.ts'
 import { type ExperimentFile, readExperimentFile } from '../documents.ts'
-import { withPaths, wordFrom } from '../run-folder/paths.ts'
 
 /** After this time the command that runs the experiment is assumed to be waiting for its turn. */
 const STARTED_WITHIN_MS = 10_000
@@ -27,22 +21,12 @@ const MAX_REASON_CHARS = 300
  * @throws Error with the reason when it failed
  */
 export async function startHere(root: string, testnet: string, file: string, env: NodeJS.ProcessEnv): Promise<string> {
-  const { metadata, spec: written } = readExperimentFile(file).written
+  const { metadata } = readExperimentFile(file).written
   const folder = testnetFolder(root, testnet)
-  const running = chooseTestnet(root, testnet).record?.testnet as Testnet | undefined
-  const spec = movedSpec(written, dirname(file), folder, running)
-  const copy = join(folder, `${basename(file).replace(/\.ya?ml$/, '')}.started.yaml`)
-  const document = {
-    apiVersion: API_VERSION,
-    kind: 'ChaosExperiment',
-    metadata,
-    spec: { ...spec, testnet },
-  }
-  // JSON is YAML.
-  writeFileWhole(copy, `${JSON.stringify(document, undefined, 2)}\n`)
   const logFile = join(folder, 'experiment.log')
   const log = openSync(logFile, 'w', 0o600)
-  const child = spawn(process.execPath, [required(process.argv[1], 'the path of this program'), 'chaos', 'run', copy], {
+  const program = required(process.argv[1], 'the path of this program')
+  const child = spawn(process.execPath, [program, 'chaos', 'run', resolve(file), '--on', testnet], {
     env: { ...env, NO_COLOR: '1' },
     detached: true,
     stdio: ['ignore', log, log],
@@ -61,17 +45,6 @@ export async function startHere(root: string, testnet: string, file: string, env
     if (ended !== undefined) throw new Error(`${metadata.name} did not start: ${failureIn(logFile)}`)
   }
   return `${metadata.name} is waiting; its output is in ${logFile}`
-}
-
-/** Returns the spec of an experiment in the folder `from`, with the relative paths that a copy in `to` needs. */
-export function movedSpec(spec: unknown, from: string, to: string, testnet: Testnet | undefined): object {
-  // A container finds the scripts of its Testnet by the path as it is written, wherever the experiment's file is.
-  const shipped = testnet?.spec.scripts ?? []
-  const write = (path: string): string => {
-    const word = wordFrom(from, path)
-    return isAmongScripts(shipped, word) ? word : wordFrom(to, path)
-  }
-  return withPaths({ experiment: { spec } } as Candidate, { testnet: from, experiment: from }, write).experiment.spec
 }
 
 /** Returns the first error line in the command's log, or else its last line. */
