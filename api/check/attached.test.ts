@@ -59,6 +59,22 @@ test.each<[string, object]>([
   expect(given).toEqual(advice ? [expect.stringContaining(advice)] : [])
 })
 
+const command = { command: ['ask'] }
+const bridge = { name: 'deposits', to: 'other', send: command, sent: command, arrived: command, issued: command }
+
+test.each<[string, string, object]>([
+  ['', 'c+', { compose, bridges: [{ ...bridge, locked: command }] }],
+  ['bridges[0]: has only one of `locked` and `issued`', 'c+', { compose, bridges: [bridge] }],
+  ['groups[0].client.exec.alarms.corrupt: is not a regular expression', '(', { compose }],
+  ['groups[0].client.exec.alarms.corrupt: is not a regular expression', '(', {}],
+])('the violation in the bridges and alarms of containers is "%s"', (violation, corrupt, spec) => {
+  const containers = { ['compose' in spec ? 'services' : 'names']: ['a', 'b'], port: 8332 }
+  const client = { exec: { api: 'bitcoin', alarms: { corrupt } } }
+  const checked = check({ nodes: undefined, containers, client }, spec)
+  const found = 'value' in checked ? [] : checked.violations.map(it => `${formatPath(it.path.slice(1))}: ${it.message}`)
+  expect(found).toEqual(violation ? [expect.stringContaining(violation)] : [])
+})
+
 const mapping = { head: { get: '/tip' }, block: { get: '/blocks/{height}' } }
 
 test.each<[string, string, object, boolean]>([

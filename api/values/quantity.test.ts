@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { canonicalCpu, canonicalMemory, cpu, memory, memoryBytes, milliCores } from './quantity.ts'
-import { UnitError } from './units.ts'
+import { MAX_UNIT_CHARS, UnitError } from './units.ts'
 
 test.each([
   [milliCores, '250m', 250],
@@ -45,5 +45,13 @@ describe('schemas', () => {
   ] as const)('%s keeps to its bounds', (_name, schema, good, bad) => {
     for (const value of good) expect(schema.safeParse(value).success, String(value)).toBe(true)
     for (const value of bad) expect(schema.safeParse(value).success, String(value)).toBe(false)
+  })
+
+  test.each([
+    ['cpu', cpu({ min: '10m', max: '4' }), '250m'],
+    ['memory', memory({ min: '1Mi', max: '1Gi' }), '512Mi'],
+  ] as const)('%s refuses a well-formed value that is too long, and does not throw', (_name, schema, value) => {
+    expect(schema.safeParse(value.padStart(MAX_UNIT_CHARS, '0')).success).toBe(true)
+    expect(schema.safeParse(value.padStart(MAX_UNIT_CHARS + 1, '0')).success).toBe(false)
   })
 })

@@ -7,6 +7,8 @@ import {
   duration,
   fraction,
   fractionParts,
+  longDuration,
+  MAX_UNIT_CHARS,
   milliseconds,
   percent,
   percentage,
@@ -70,6 +72,16 @@ describe('schemas', () => {
   ] as const)('%s keeps to its bounds', (_name, schema, good, bad) => {
     for (const value of good) expect(schema.safeParse(value).success, String(value)).toBe(true)
     for (const value of bad) expect(schema.safeParse(value).success, String(value)).toBe(false)
+  })
+
+  test.each([
+    ['duration', duration(), '1s'],
+    ['longDuration', longDuration(), '1d'],
+    ['rate', rate(), '8bit/s'],
+    ['bytes', bytes({ min: '1KiB', max: '1MiB' }), '1KiB'],
+  ] as const)('%s refuses a well-formed value that is too long, and does not throw', (_name, schema, value) => {
+    expect(schema.safeParse(value.padStart(MAX_UNIT_CHARS, '0')).success).toBe(true)
+    expect(schema.safeParse(value.padStart(MAX_UNIT_CHARS + 1, '0')).success).toBe(false)
   })
 
   test('a schema accepts exactly the text that its function can read', async () => {

@@ -82,6 +82,17 @@ test.each<[string, RunProgress, string[]]>([
   }
 })
 
+test('the heal after two partitions shows the sides of the last one', () => {
+  const now = progress('over', { a: 'xaa', b: 'xbb', c: 'xaa', d: 'xbb' }, { phase: 'heal' })
+  const sides = [['a'], ['b', 'c', 'd']]
+  const earlier: FaultProgress = { name: 'earlier', state: 'over', until: 5_000, targets: sides.flat(), sides }
+  const lines = progressBlock({ ...now, faults: [earlier, ...now.faults] }, 0, plain).split('\n')
+  expect(lines.filter(line => line.startsWith('  side'))).toEqual([
+    '  side 1  branch xa at 2: a, c',
+    '  side 2  branch xb at 2: b, d',
+  ])
+})
+
 test('countdowns come first, so that a narrow terminal shows them', () => {
   const now = progress('active', { a: 'xy', b: 'xy' })
   const [phase, fault] = progressBlock(now, 1_000, plain).split('\n')

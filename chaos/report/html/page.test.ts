@@ -5,7 +5,7 @@ import type { LogLine } from '../../../api/observing/log-line.ts'
 import { threadText } from '../../../api/observing/thread-dump.ts'
 import { doubtKinds, findingIds, MAX_SHOWN_OPERATIONS } from '../../../api/results/verdict.ts'
 import { busyRun } from '../../../test/fixtures/chaos/busy-run.ts'
-import { ends, reorgsUpTo } from '../../../test/fixtures/chaos/record-changes.ts'
+import { ends, reorgsUpTo, withoutEvents } from '../../../test/fixtures/chaos/record-changes.ts'
 import { healthyRun, names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { historyOf } from '../../faults/history-of.ts'
 import type { RunRecord, StatusDigest } from '../../journal/record.ts'
@@ -49,6 +49,11 @@ test.each<{ name: string; change: Change; says: (string | RegExp)[] }>([
     name: 'a failed run says what failed',
     change: reorgsUpTo(2),
     says: ['✘ Failed', /b {2,}5 blocks, 1 reorg ✘|5 blocks, 1 reorg ✘/, 'The limit is 2 blocks.'],
+  },
+  {
+    name: 'a reorg that only the samples show is in the chart',
+    change: withoutEvents('reorg'),
+    says: [/b +5 blocks, 1 reorg +d +5 blocks, 1 reorg/],
   },
   {
     name: 'a run that never was steady has no fault, no reorganisation and no transaction to show',
