@@ -278,7 +278,8 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
 
   test('a full mempool is seen without metrics', async () => {
     const pool = '--txpool.globalslots=8 --txpool.globalqueue=4 --txpool.accountslots=1'
-    const small = cli.shell(`${command} --http.port=8546 ${pool}`)
+    // A busy machine sends at half the rate, which a block every second would take out of this pool in time.
+    const small = cli.shell(`${command.replace('--dev.period=1', '--dev.period=4')} --http.port=8546 ${pool}`)
     onTestFinished(() => void small.child.kill())
     expect(await seesOverflow(await fundedWallet(`http://${host}:8546`))).toBe(true)
   })
