@@ -29,6 +29,7 @@ async function installDebianPackages(): Promise<void> {
   const isInstalled = {
     chromium: findChromium() !== undefined,
     tmux: tmuxMissing() === undefined,
+    tini: spawnSync('tini', ['--version']).status === 0,
     'default-jdk-headless': spawnSync('javac', ['-version']).status === 0,
     'python3-venv': spawnSync('python3', ['-c', 'import ensurepip']).status === 0,
   }
