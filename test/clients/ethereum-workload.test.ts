@@ -278,7 +278,7 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
 
   test('a full mempool is seen without metrics', async () => {
     const pool = '--txpool.globalslots=8 --txpool.globalqueue=4 --txpool.accountslots=1'
-    // A busy machine sends at half the rate, which a block every second would take out of this pool in time.
+    // A busy machine may send so slowly that a block every second would keep this pool from filling.
     const small = cli.shell(`${command.replace('--dev.period=1', '--dev.period=4')} --http.port=8546 ${pool}`)
     onTestFinished(() => void small.child.kill())
     expect(await seesOverflow(await fundedWallet(`http://${host}:8546`))).toBe(true)
