@@ -12,6 +12,7 @@ function chainWith({ heavyPerBlock = 8, poolSize = Infinity } = {}) {
       all.map(raw => {
         const place = Number.parseInt(raw, 10) - chain.executed.length
         if (chain.refusal) return { outcome: 'failed', reason: chain.refusal }
+        if (place < 0) return { outcome: 'failed', reason: 'its input is spent' }
         if (place < chain.pool.length) return { outcome: 'failed', reason: 'already known' }
         if (chain.pool.length >= poolSize) return { outcome: 'failed', reason: 'no room', isPoolFull: true }
         if (place > chain.pool.length) return { outcome: 'failed', reason: 'a gap' }
@@ -40,7 +41,7 @@ function chainWith({ heavyPerBlock = 8, poolSize = Infinity } = {}) {
     while (chain.pool.length > 0) makeBlock()
     return chain.height - from
   }
-  return { chain, filling, run, blocksToDrain }
+  return { chain, filler, filling, run, makeBlock, blocksToDrain }
 }
 
 const countFull = (reports: readonly FillerReport[]): number => reports.filter(({ hasLeftSome }) => hasLeftSome).length
@@ -66,6 +67,20 @@ test('does not count filler as held that the mempool has evicted', async () => {
   expect(await fill()).toMatchObject({ isAtBound: true })
   chain.pool.length = 100
   expect(await fill()).not.toHaveProperty('isAtBound')
+})
+
+test('keeps its backlog if a block comes between reading the chain and asking the mempool', async () => {
+  const { filler, filling, run, makeBlock } = chainWith()
+  await run('mempool', 3)
+  const { submit } = filler
+  filler.submit = raw => {
+    filler.submit = submit
+    makeBlock()
+    return submit(raw)
+  }
+  const report = await filling.fill({ target: 'mempool', most: 1_000 })
+  expect(report).toMatchObject({ hasLeftSome: true, isAtBound: true })
+  expect(report).not.toHaveProperty('refusal')
 })
 
 test('does not call a block full that has taken everything', async () => {

@@ -83,7 +83,7 @@ export class FillerBacklog {
   async fill({ target, most }: FillerRequest): Promise<FillerReport> {
     const state = await this.#filler.read()
     const report: FillerReport = { ...this.#advanceTo(state), signed: 0, waiting: 0 }
-    if (report.hasLeftSome && !(await this.#confirmHeld(this.#waiting[0]))) report.hasLeftSome = false
+    if (report.hasLeftSome && !(await this.#confirmHeld(state, 0))) report.hasLeftSome = false
     // Heavy and light transactions each have their own time limit, so that a slow machine gets to the light ones too.
     for (const isHeavy of [true, false]) {
       const endsAt = performance.now() + TURN_MS
@@ -98,7 +98,7 @@ export class FillerBacklog {
         Object.assign(report, await this.#offer(batch, state.height))
       }
     }
-    if (this.#countTaken() >= MAX_WAITING) await this.#confirmHeld(this.#waiting.at(-1))
+    if (this.#countTaken() >= MAX_WAITING) await this.#confirmHeld(state, this.#waiting.length - 1)
     const waiting = this.#countTaken()
     return { ...report, waiting, ...(waiting >= MAX_WAITING && { isAtBound: true }) }
   }
@@ -108,14 +108,18 @@ export class FillerBacklog {
   }
 
   /**
-   * Returns whether the node still has this transaction, which it shows by refusing it a second time. A mempool may
-   * evict what it has accepted, and the node is then sent all of the filler again.
+   * Returns whether the node has kept the waiting transaction at `index`, which it shows by refusing it a second time.
+   * A mempool may evict what it has accepted, and the node is then sent all of the filler again.
    */
-  async #confirmHeld(filler: WaitingFiller | undefined): Promise<boolean> {
+  async #confirmHeld({ next }: FillerState, index: number): Promise<boolean> {
+    const filler = this.#waiting[index]
     if (!filler) return false
     const [answer] = await this.#filler.submit([filler.raw])
     // A full mempool counts too, because CometBFT reports that before it checks whether it has the transaction.
     if (answer?.isPoolFull || IS_KNOWN.test(answer?.reason ?? '')) return true
+    // A block may have taken the transaction since `next` was read. The node then refuses it for another reason, such
+    // as a spent input.
+    if (answer?.outcome === 'failed' && (await this.#filler.read()).next > next + index) return true
     for (const each of this.#waiting) each.takenAt = undefined
     return false
   }
