@@ -8,8 +8,8 @@ import { join } from 'node:path'
 import { $ } from 'zx'
 import { installPrograms } from '../../tools/debian-programs.ts'
 import { writeImage } from '../../tools/images/image-archive.ts'
+import { makeCgroups, removeCgroups } from '../support/cgroups.ts'
 import { controlArguments } from './cluster-arguments.ts'
-import { makeCgroups, removeCgroups } from './cluster-cgroups.ts'
 import { loadImages, startContainerd, startKubelet, startOnNode } from './cluster-components.ts'
 import { dnsObjects, pauseImage } from './cluster-files.ts'
 import { makeKeys, writeKubeconfig } from './cluster-keys.ts'
@@ -65,7 +65,7 @@ export async function up({
 export async function down(state: string = defaultState()): Promise<void> {
   if (!existsSync(state)) return
   await killAll(state)
-  await removeCgroups(planCluster(state, '', 1))
+  await removeCgroups(planCluster(state, '', 1).cgroup)
   for (const folder of ['/var/lib/kubelet', '/var/lib/cni'])
     if (!(await mountedAnywhere(folder))) await rmdir(folder).catch(() => {})
   await rm(state, { recursive: true, force: true })
@@ -88,7 +88,8 @@ async function start(plan: ClusterPlan, images: readonly string[], log: (line: s
   const step = (name: string) => log(`${((performance.now() - begun) / 1000).toFixed(1)} s ${name}`)
   const { state, binaries } = plan
   const control = controlNode(plan)
-  await Promise.all([makeKeys(plan), makeCgroups(plan)])
+  const nodeNames = plan.nodes.map(({ name }) => name)
+  await Promise.all([makeKeys(plan), makeCgroups(plan.cgroup, nodeNames)])
   step('keys')
   const switchPid = await startSwitch(plan)
   await Promise.all(plan.nodes.map(node => startNode(plan, node, switchPid)))

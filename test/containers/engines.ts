@@ -10,6 +10,7 @@ import { connectEngine, type Engine } from '../../local/containers/engine.ts'
 import { installPrograms } from '../../tools/debian-programs.ts'
 import { until } from '../cluster/until.ts'
 import { cachedPackages } from '../support/cached-packages.ts'
+import { makeCgroups, removeCgroups } from '../support/cgroups.ts'
 import { condaPrograms } from '../support/conda-packages.ts'
 import { type RunningRegistry, startOciRegistry } from '../support/registries.ts'
 
@@ -85,8 +86,11 @@ export async function startEngine(kind: keyof typeof scripts = 'docker'): Promis
   for (const name of ['run', 'shared', 'config/cli-plugins']) mkdirSync(join(folder, name), { recursive: true })
   symlinkSync(programs.compose, join(folder, 'config/cli-plugins/docker-compose'))
   writeFileSync(join(folder, 'start.sh'), `${ISOLATE}${scripts[kind]}\ncat`)
+  const cgroup = basename(folder)
+  // Podman's script creates its cgroup itself, because its user must own it.
+  if (kind === 'docker') await makeCgroups(cgroup)
   const namespaces = ['--net', '--mount', '--uts', '--pid', '--fork', '--kill-child']
-  const child = spawn('unshare', [...namespaces, 'sh', '-e', 'start.sh', packageFolder(), basename(folder)], {
+  const child = spawn('unshare', [...namespaces, 'sh', '-e', 'start.sh', packageFolder(), cgroup], {
     cwd: folder,
     env: { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' },
     stdio: ['pipe', 'ignore', 'inherit'],
@@ -95,13 +99,12 @@ export async function startEngine(kind: keyof typeof scripts = 'docker'): Promis
   const env = { DOCKER_HOST: `unix://${folder}/run/sock`, DOCKER_CONFIG: join(folder, 'config') }
   const registries: RunningRegistry[] = []
   const stop = async () => {
-    const run = $({ quiet: true, nothrow: true })
     for (const registry of registries) await registry.kill()
     child.stdin.end()
     // With cgroups of version 1, not even SIGKILL ends a paused container.
-    await run`echo THAWED | tee /sys/fs/cgroup/freezer/${basename(folder)}/*/freezer.state`
+    await $({ quiet: true, nothrow: true })`echo THAWED | tee /sys/fs/cgroup/freezer/${cgroup}/*/freezer.state`
     await ended
-    await run`find /sys/fs/cgroup/{.,*}/${basename(folder)} -type d -delete`
+    await removeCgroups(cgroup)
     await $`rm -rf ${folder}`
   }
   const engine = await until(`${kind} answers`, { withinMs: MAX_START_MS, describe: () => read('log') }, () =>

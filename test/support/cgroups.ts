@@ -1,10 +1,9 @@
-// Creates and removes the cgroups of the cluster's nodes. They lie below one parent for each cluster, in every
-// hierarchy that the machine has.
+// Creates and removes the cgroups in which the containers of a test run. Each cluster and each container engine has
+// one parent, in every hierarchy that the machine has.
 import { existsSync } from 'node:fs'
 import { mkdir, readdir, readFile, rmdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { ClusterPlan } from './cluster-plan.ts'
-import { until } from './until.ts'
+import { until } from '../cluster/until.ts'
 
 const root = '/sys/fs/cgroup'
 const unified = (): boolean => existsSync(join(root, 'cgroup.controllers'))
@@ -12,17 +11,19 @@ const unified = (): boolean => existsSync(join(root, 'cgroup.controllers'))
 const hierarchies = ['cpu', 'cpuacct', 'cpuset', 'memory', 'devices', 'freezer', 'blkio', 'pids', 'systemd', 'hugetlb']
 
 /**
- * All pods together get the CPU share of this many processes of the machine. The default is one, so on a busy machine
- * they would get less than the API server alone.
+ * All containers below a parent together get the CPU share of this many sessions of the machine. The default is one,
+ * and a node outside a container is a session of its own. So on a busy machine, a whole testnet in containers would get
+ * only as much CPU time as one such node, and its clients would miss their time to start.
  */
 const WEIGHT = 4
 
 const tops = (): string[] =>
   unified() ? [root] : hierarchies.map(name => join(root, name)).filter(folder => existsSync(folder))
 
-export async function makeCgroups({ cgroup, nodes }: ClusterPlan): Promise<void> {
+/** Creates the parent with its weight, and a cgroup below it for each of the `children`. */
+export async function makeCgroups(parent: string, children: readonly string[] = []): Promise<void> {
   for (const top of tops()) {
-    for (const path of [cgroup, ...nodes.map(({ name }) => join(cgroup, name))]) {
+    for (const path of [parent, ...children.map(name => join(parent, name))]) {
       await mkdir(join(top, path), { recursive: true })
       if (unified()) {
         const controllers = (await readFile(join(top, path, 'cgroup.controllers'), 'utf8')).trim().split(' ')
@@ -40,12 +41,12 @@ export async function makeCgroups({ cgroup, nodes }: ClusterPlan): Promise<void>
 }
 
 /**
- * Removes the cluster's cgroups once their processes are gone. It looks in every hierarchy, because runc creates
- * further ones.
+ * Removes the parent and all cgroups below it, once their processes are gone. It looks in every hierarchy, because runc
+ * creates further ones.
  */
-export async function removeCgroups({ cgroup }: Pick<ClusterPlan, 'cgroup'>): Promise<void> {
+export async function removeCgroups(parent: string): Promise<void> {
   for (const top of [root, ...(await readdir(root)).map(name => join(root, name))]) {
-    const folder = join(top, cgroup)
+    const folder = join(top, parent)
     await until(`${folder} is removed`, { withinMs: 10_000 }, () => removed(folder))
   }
 }
