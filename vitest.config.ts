@@ -26,8 +26,9 @@ const phases: readonly Phase[] = [
   { maxWorkers: 3, projects: { kernel: { globalSetup: ['test/agent/tools.setup.ts'] } } },
   { maxWorkers: 3, projects: { judging: {} } },
   { maxWorkers: 1, projects: { alone: {} } },
-  // A tier gives the last two phases only idle time, so their deadlines allow for all that runs beside them.
+  // A tier gives these only idle time, so their deadlines allow for all that runs beside them.
   { maxWorkers: 2, projects: { untimed: { ...limits(900_000), expect: { poll: { timeout: 300_000 } } } } },
+  // Each of these needs about ten minutes of CPU time.
   { maxWorkers: 2, projects: { emulated: { ...apiTier, ...limits(3_600_000) } } },
 ]
 const files = findTestFiles()

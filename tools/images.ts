@@ -20,7 +20,7 @@ import { writeCachedPackage } from './package.ts'
 
 const root = join(import.meta.dirname, '..')
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
-/** This limit only ends a build that hangs. A build may run under QEMU, and the full tier gives it only idle time. */
+/** This limit only ends a build that hangs. A build may run under QEMU. */
 const MAX_BUILD_MS = 45 * 60_000
 /**
  * The cache keeps this many archives of each image, so that switching between two states of the sources needs no new

@@ -108,35 +108,39 @@ async function prepare(): Promise<TestTally> {
 }
 
 /**
- * Runs the steps that do not depend on timing, at a low priority. Tests with live networks spend much of their time
- * waiting, and these steps use the cores that they leave idle.
+ * Runs the static checks, and then the untimed tests, at a low priority. They use the cores that tests with live networks
+ * leave idle while they wait. The tests that judge leave none, so the untimed tests start only once those have ended.
  */
-async function runInBackground(prepared: Promise<unknown>): Promise<TestTally[]> {
+async function runInBackground(judged: Promise<unknown>): Promise<TestTally[]> {
   if (selection.name === 'everyday') return []
   const checks = [
     await runCheck('lint', whenIdle(...script('lint'))),
     await runCheck('type check', whenIdle(...script('typecheck')), lessGoCollection),
     await runCheck('generated files are current', whenIdle('node', 'tools/generate.ts', '--check')),
   ]
-  await prepared
+  await judged
+  return [...checks, await runTests('untimed tests', whenIdle('vitest', 'run'), filesIn('untimed'))]
+}
+
+/** Runs the first steps at the usual priority, up to and including the tests that judge. */
+async function runUntilJudged(): Promise<TestTally[]> {
   return [
-    ...checks,
-    await runTests('tests of another processor', whenIdle('vitest', 'run'), filesIn('emulated')),
-    await runTests('untimed tests', whenIdle('vitest', 'run'), filesIn('untimed')),
+    await prepare(),
+    await runTests('unit and everyday tests', ['vitest', 'run'], filesIn('unit', 'everyday')),
+    await runTests('tests that measure or judge', ['vitest', 'run'], filesIn('kernel', 'judging', 'alone')),
   ]
 }
 
 /**
- * Runs the steps that depend on timing. Those that leave cores idle come first, while the background still has work.
- * The last step keeps the cores busy by itself.
+ * Runs the remaining steps at the usual priority. Those that leave cores idle come first, while the background still has
+ * work. The emulation needs too much CPU time to end in time at a low priority.
  */
-async function runInForeground(prepared: Promise<TestTally>): Promise<TestTally[]> {
+async function runInForeground(judged: Promise<TestTally[]>): Promise<TestTally[]> {
   return [
-    await prepared,
-    await runTests('unit and everyday tests', ['vitest', 'run'], filesIn('unit', 'everyday')),
-    await runTests('tests that measure or judge', ['vitest', 'run'], filesIn('kernel', 'judging', 'alone')),
+    ...(await judged),
     await runTests('tests in a cluster', ['node', 'test/cluster/main.ts', 'test'], filesIn('cluster')),
     await runTests('tests with processes', ['vitest', 'run'], filesIn('api', 'process')),
+    await runTests('tests of another processor', ['vitest', 'run'], filesIn('emulated')),
   ]
 }
 
@@ -147,8 +151,8 @@ const selection: TestSelection = await selectTests(process.argv.slice(2), proces
 console.log(selection.description)
 if (!selection.isDryRun) {
   printProgress(() => [...runningSteps].join(', '))
-  const prepared = prepare()
-  const tallies = await Promise.all([runInForeground(prepared), runInBackground(prepared)])
+  const judged = runUntilJudged()
+  const tallies = await Promise.all([runInForeground(judged), runInBackground(judged)])
   const tally = addTallies([...tallies.flat(), { ...emptyTally, skips: selection.leftOut }])
   console.log(describeTimes(process.uptime(), measured))
   console.log(summarizeTally(tally))

@@ -15,7 +15,7 @@ export const testTags = [
   },
   { name: 'alone', description: 'Judges several live networks at a time, so no other file runs beside it.' },
   { name: 'untimed', description: 'Does not depend on the speed of the machine, so it may get little CPU time.' },
-  { name: 'emulated', description: 'Emulates another processor for minutes, so it starts before the untimed tests.' },
+  { name: 'emulated', description: 'Emulates another processor for minutes, so it gets a step of its own.' },
 ]
 
 /** Each tier has all tests of the one before it. `everyday` is `npm test`. */
