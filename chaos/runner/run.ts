@@ -10,7 +10,13 @@ import type { ChaosTarget } from '../target/target.ts'
 import { hasFailedBeforeHeal } from '../verdict/judge.ts'
 import { recordDiskCalls } from './injecting/failpoint.ts'
 import { SyncWatch } from './injecting/sync-watch.ts'
-import { holdStandingLoad, publishTraffic, recordStalls, sampleUsage } from './observing/background.ts'
+import {
+  holdStandingLoad,
+  publishTraffic,
+  recordContention,
+  recordStalls,
+  sampleUsage,
+} from './observing/background.ts'
 import { recordCoverage } from './observing/client-code.ts'
 import { collectEvents } from './observing/event-collector.ts'
 import { ServiceWatch } from './observing/service-watch.ts'
@@ -162,7 +168,7 @@ async function observeDuring(
   )
   collectors.push(sampleUsage(session, collecting.signal), holdStandingLoad(session, collecting.signal))
   collectors.push(services.watch(collecting.signal), publishTraffic(session, collecting.signal))
-  collectors.push(recordStalls(session, collecting.signal))
+  collectors.push(recordContention(session, collecting.signal), recordStalls(session, collecting.signal))
   let silentRounds = 0
   sampler.start(round => {
     session.sampled(round)

@@ -195,8 +195,11 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
     expect(stdout).toMatch(/^state +● ok/m)
     const file = cli.file('found.yaml', cli.read('found/testnet.yaml').replace('name: attached', 'name: net'))
     const experiment = { faults: [], heal: { within: '10s', observe: '10s' } }
-    const { passed } = await expectVerdict(cli, 'passed', experiment, '--on', file)
+    const { passed, record } = await expectVerdict(cli, 'passed', experiment, '--on', file)
     expect(passed).toMatchObject({ transactions: true, results: true })
+    // A node at a URL reports no usage, so only the runner's own wait for a CPU can show that the machine is busy.
+    expect(record.usage).toEqual([])
+    expect(record.contention ?? []).not.toEqual([])
   })
 
   test.each([

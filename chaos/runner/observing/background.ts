@@ -53,10 +53,13 @@ export async function publishTraffic(session: Session, signal: AbortSignal): Pro
   }
 }
 
-/**
- * Records the usage of each node that reports it, also while it has no status, and how busy the machine is. A silent
- * node does not delay the others.
- */
+/** Returns the time between two samples with which the record has room for this many series until the run ends. */
+function sampleIntervalMs({ experiment, compiled, testnet }: Session, series: number): number {
+  const { steadyMs, restMs } = runLength(experiment, compiled, testnet)
+  return Math.max(USAGE_EVERY_MS, ((steadyMs + restMs) * series) / MAX_USAGE_SAMPLES)
+}
+
+/** Records the usage of each node that reports it, also while it has no status. A silent node does not delay the others. */
 export async function sampleUsage(
   session: Session,
   signal: AbortSignal,
@@ -64,8 +67,7 @@ export async function sampleUsage(
 ): Promise<void> {
   const { now } = session
   if (!can(session.testnet, 'usage')) return
-  const { steadyMs, restMs } = runLength(session.experiment, session.compiled, session.testnet)
-  const everyMs = Math.max(USAGE_EVERY_MS, ((steadyMs + restMs) * clients.size) / MAX_USAGE_SAMPLES)
+  const everyMs = sampleIntervalMs(session, clients.size)
   const pending = new Map<string, Promise<void>>()
   const selectors = namedMetrics(session.experiment)
   const sample = async (client: NodeClient, query: MetricsQuery): Promise<void> => {
@@ -73,7 +75,6 @@ export async function sampleUsage(
     if (usage) recorder.usage({ at: now(), node: client.name, ...usage })
     pending.delete(client.name)
   }
-  let before = readOwnSchedule()
   const occasions = new Set<string>()
   while (!signal.aborted) {
     const occasion = gaugeOccasion(session, everyMs)
@@ -82,16 +83,29 @@ export async function sampleUsage(
     for (const client of clients.values())
       if (!pending.has(client.name)) pending.set(client.name, sample(client, { selectors, withGauges }))
     await pause(everyMs, signal)
-    // The runner's own wait for a CPU shows how busy the machine is. The call for the services, which has another
-    // recorder, does not record that a second time.
+  }
+  await Promise.all(pending.values())
+}
+
+/**
+ * Records the share of its time for which the runner waits for a CPU, which shows how busy the machine is. For nodes
+ * that Trellis has not started, the judge has no other measure of that. A run that can be repeated exactly does not
+ * depend on the machine, so nothing is recorded for it.
+ */
+export async function recordContention(session: Session, signal: AbortSignal): Promise<void> {
+  const { recorder, now } = session
+  if (can(session.testnet, 'determinism')) return
+  const everyMs = sampleIntervalMs(session, session.clients.size)
+  let before = readOwnSchedule()
+  while (!signal.aborted) {
+    await pause(everyMs, signal)
     const own = readOwnSchedule()
     const ranNs = own.ranNs - before.ranNs
     const waitedNs = own.waitedNs - before.waitedNs
-    if (waitedNs > 0 && recorder === session.recorder && (recorder.record.contention?.length ?? 0) < MAX_USAGE_SAMPLES)
+    if (waitedNs > 0 && (recorder.record.contention?.length ?? 0) < MAX_USAGE_SAMPLES)
       recorder.append({ kind: 'contention', at: now(), share: Number((waitedNs / (ranNs + waitedNs)).toFixed(2)) })
     before = own
   }
-  await Promise.all(pending.values())
 }
 
 /**
