@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process'
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { busyRun } from '../../test/fixtures/chaos/busy-run.ts'
@@ -22,6 +23,22 @@ test.each([false, true])('a journal is read in pieces that end anywhere (skippin
   expect(reader.finish()).toEqual(
     skipsObservations ? { ...run, samples: [], events: [], operations: undefined, blockReadings: undefined } : run,
   )
+})
+
+test('reading a journal generates no function that is too large for V8 to optimize cheaply', () => {
+  // This runs in a new process, because each schema is compiled only once.
+  const script = `
+    const lengths = []
+    globalThis.Function = new Proxy(Function, {
+      construct: (real, words) => (lengths.push(words.join().length), new real(...words)),
+    })
+    const { parseJournal } = await import(${JSON.stringify(new URL('lines.ts', import.meta.url))})
+    parseJournal(fs.readFileSync(0, 'utf8'))
+    console.log(Math.max(...lengths))`
+  const options = { input: lines.join(''), encoding: 'utf8' } as const
+  const longest = Number(execFileSync(process.execPath, ['--input-type=module', '--eval', script], options))
+  expect(longest).toBeGreaterThan(0)
+  expect(longest).toBeLessThan(100_000)
 })
 
 test('a journal of another version is refused as such, and not as damaged', () => {

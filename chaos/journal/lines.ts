@@ -1,5 +1,6 @@
 // A journal as text: one line of JSON for each entry. Each line has its number, so that a missing one is noticed. Pure.
 
+import type { z } from 'zod'
 import { compileLazily } from '../../foundation/json/compiled-schema.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
 import { required } from '../../foundation/required.ts'
@@ -11,8 +12,6 @@ export const RUNNER_LOST = 'the journal ends before the run did, so its runner w
 
 /** A journal of this length has room for the most operations that a run records, with the results of their blocks. */
 const MAX_JOURNAL_CHARS = 4 * MAX_RUN_BYTES
-
-const compiledEntry = compileLazily(entrySchema)
 
 /** Returns a journal that passes the line of each entry to `write`. */
 export function journalInto(write: (line: string) => void, redact = (entry: JournalEntry) => entry): JournalSink {
@@ -40,9 +39,27 @@ export function parseJournal(text: string): RunRecord {
   return reader.finish()
 }
 
-/** Matches the lines with observations of the nodes, which make up nearly all of a journal. */
-const OBSERVED =
-  /^\{"line":\d+,(?:"kind":"other","testnet":"[^"]+","entry":\{)?"kind":"(round|recent|members|missing|event|usage|contention|runner-stall|reading|operations|block-reading|answers|drafts|draft-results)"/
+/** The entries of these kinds hold the observations of the nodes, which make up nearly all of a journal. */
+const OBSERVED_KINDS: readonly JournalEntry['kind'][] = [
+  'round',
+  'recent',
+  'members',
+  'missing',
+  'event',
+  'usage',
+  'contention',
+  'runner-stall',
+  'reading',
+  'operations',
+  'block-reading',
+  'answers',
+  'drafts',
+  'draft-results',
+]
+/** Matches the lines with observations, also those of another testnet. */
+const OBSERVED = new RegExp(
+  String.raw`^\{"line":\d+,(?:"kind":"other","testnet":"[^"]+","entry":\{)?"kind":"(${OBSERVED_KINDS.join('|')})"`,
+)
 /** Matches the lines with the workload's operations and the results of blocks. */
 const OF_WORKLOAD = /^\{"line":\d+,"kind":"(operations|block-reading)"/
 
@@ -118,9 +135,20 @@ export class JournalReader {
   }
 }
 
+/**
+ * Only the frequent kinds are compiled, and each by itself. The schema of all entries would become one function of
+ * several megabytes, and V8 needs gigabytes of memory to optimize that.
+ */
+const compiledByKind = new Map<unknown, () => z.ZodType<JournalEntry>>(
+  entrySchema.options
+    .filter(({ shape }) => OBSERVED_KINDS.includes(shape.kind.value))
+    .map(schema => [schema.shape.kind.value, compileLazily(schema)]),
+)
+
 function parseEntry(value: unknown, expected: number): JournalEntry {
   if (value === undefined) throw new Error('it is not JSON')
-  const { data, error } = compiledEntry().safeParse(value)
+  const schema = compiledByKind.get((value as { kind?: unknown } | null)?.kind)?.() ?? entrySchema
+  const { data, error } = schema.safeParse(value)
   if (!data) {
     const { path, message } = required(error.issues[0], 'the first problem of the entry')
     throw new Error(`${path.join('.') || 'the entry'}: ${message}`)
