@@ -103,6 +103,11 @@ test.each<[string, Step[], string[]]>([
     ],
     ['1-2 process Killing Completed'],
   ],
+  [
+    'a stop of a container that was still starting',
+    [pod(running('b', { lastState: ended('a', 143) }))],
+    ['1-1 process Error'],
+  ],
   ['a lost machine', [pod(running('a'), { status: notReady })], ['1- NodeNotReady']],
   [
     'a pod that the runner cannot reach for a while',

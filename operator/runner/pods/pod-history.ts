@@ -25,8 +25,11 @@ import {
   nodeContainer,
 } from '../../testnet/observing/pods.ts'
 
-/** The exit code of a container that SIGKILL has ended. No node supervisor sends that signal to itself. */
-const KILLED = 137
+/**
+ * The exit codes of a container that SIGKILL or SIGTERM has ended. No node supervisor sends these signals to itself.
+ * SIGTERM gives its code only to a program that is still starting, and does not handle the signal yet.
+ */
+const SIGNALLED = [137, 143]
 /** The kubelet's reasons for an end that the container's program did not cause. */
 const OUTSIDE_ENDS = ['Unknown', 'ContainerStatusUnknown']
 /** An event and the change of the pod that it explains arrive within this time of each other. */
@@ -212,7 +215,7 @@ export class PodHistory {
     const stoppedAt = last?.message === SUPERVISOR_STOPPING ? last.at : undefined
     if (
       stoppedAt !== undefined ||
-      end.exitCode === KILLED ||
+      SIGNALLED.includes(end.exitCode) ||
       readMemoryKill(end) ||
       OUTSIDE_ENDS.includes(end.reason ?? '')
     ) {
