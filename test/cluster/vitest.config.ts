@@ -5,9 +5,9 @@ import { inOrder } from '../in-order.ts'
 
 // Cases share the cluster, and run in phases. Within a phase they start in the order of its list, so the long ones come first.
 /** These install or change the operator, and their verdicts need the machine to themselves. */
-const alone = ['quickstart', 'chaos-partition', 'attach', 'sites', 'chain-life']
+const alone = ['quickstart', 'chaos-partition', 'attach', 'sites', 'chain-life', 'one-verdict']
 /** These mostly wait for pods. Every case that no list names runs beside them. */
-const together = ['clients', 'inside-nodes', 'results', 'faults', 'one-verdict']
+const together = ['clients', 'inside-nodes', 'results', 'faults']
 /** One case stops the store of results for a minute. The others run no experiment, so they do not miss it. */
 const withoutStore = ['life', 'images', 'store-outage', 'platform', 'causes', 'registry']
 /** This case checks what the whole run has left behind. */
