@@ -2,6 +2,7 @@
 // no samples. The judge uses it to tell a slow chain from a slow machine when a time limit is missed. A *round* is one
 // sample of every node.
 
+import { can } from '../../api/abilities.ts'
 import { lateness } from '../../api/observing/observation.ts'
 import { median } from '../../foundation/math/statistics.ts'
 import { required } from '../../foundation/required.ts'
@@ -19,21 +20,26 @@ import { partsInside, totalMs, unionOf } from './spans.ts'
  * Returns how many milliseconds of a span this node lost. Without `node`, it returns the loss of the node that lost the
  * most.
  */
-export function lateMs(history: RunHistory, time: TimeSpan, node?: string): number {
-  const { machine, byNode } = lostTimes(history)
-  const shared = unionOf([...partsInside(machine, time), ...stallsAtEnds(history.record, time)])
+export const lateMs = (history: RunHistory, time: TimeSpan, node?: string): number =>
+  lossIn(history.record, lostTimes(history), time, node)
+
+/**
+ * Returns the lateness that the judge subtracts from a span without making the run inconclusive. A young testnet keeps
+ * any machine busy, so this is 0 once the faults have begun, and for nodes that Trellis has not started. The runner's
+ * own wait for a CPU does not count here, because the nodes may be on another machine.
+ */
+export function forgivenMs(history: RunHistory, time: TimeSpan, node?: string): number {
+  const { record, injecting } = history
+  return time.to <= injecting && can(record.testnet, 'starts') ? lossIn(record, measuredTimes(history), time, node) : 0
+}
+
+function lossIn(record: RunRecord, { machine, byNode }: LostTimes, time: TimeSpan, node?: string): number {
+  const shared = unionOf([...partsInside(machine, time), ...stallsAtEnds(record, time)])
   const lost = (node ? [byNode.get(node) ?? []] : [...byNode.values()]).map(lostTimesOfNode =>
     totalMs(unionOf([...shared, ...partsInside(lostTimesOfNode, time)])),
   )
   return Math.max(totalMs(shared), ...lost)
 }
-
-/**
- * Returns the lateness that the judge subtracts from a span without making the run inconclusive. That applies only
- * before the faults, when a young testnet keeps any machine busy, so it is 0 for a later span.
- */
-export const forgivenMs = (history: RunHistory, time: TimeSpan, node?: string): number =>
-  time.to <= history.injecting ? lateMs(history, time, node) : 0
 
 /**
  * Returns how many milliseconds of a span the timers of most nodes lost, including the time in which the runner took no
@@ -56,17 +62,34 @@ const stallsAtEnds = (record: RunRecord, time: TimeSpan): TimeSpan[] =>
 /** Returns the words that continue a sentence about a span in which `lostMs` were lost. */
 export const latenessText = (lostMs: number): string => `the machine was late by ${span(lostMs)} in that time`
 
-/** Returns the times that were lost: by most nodes together (`machine`), and by each node that waited for a CPU. */
-const lostTimes = oncePerHistory(history => {
+/** The times that were lost: by most nodes together (`machine`), and by each node that waited for a CPU. */
+interface LostTimes {
+  readonly machine: readonly TimeSpan[]
+  readonly byNode: ReadonlyMap<string, readonly TimeSpan[]>
+}
+
+/** Returns the share of a time that a node is assumed to have lost while it reported nothing. */
+type AssumedShare = (time: TimeSpan) => number
+
+/** Returns the lost times, with the runner's own wait for a CPU in place of what the nodes did not report. */
+const lostTimes = oncePerHistory(history => findLostTimes(history, time => runnerShare(history.record, time)))
+
+/** Returns the lost times without any such assumption. */
+const measuredTimes = oncePerHistory(history => findLostTimes(history, () => 0))
+
+function findLostTimes(history: RunHistory, assumedShare: AssumedShare): LostTimes {
   const usage = Map.groupBy(history.record.usage, ({ node }) => node)
   const timelines = [...timelinesOf(history).values()]
   return {
-    machine: unionOf(lateTimers(history)),
+    machine: unionOf(lateTimers(history, assumedShare)),
     byNode: new Map(
-      timelines.map(timeline => [timeline.name, cpuWaits(history, timeline, usage.get(timeline.name) ?? [])]),
+      timelines.map(timeline => [
+        timeline.name,
+        cpuWaits(history, timeline, usage.get(timeline.name) ?? [], assumedShare),
+      ]),
     ),
   }
-})
+}
 
 /**
  * Returns `lostMs` of a span as a span of its own. The record does not show when the time was lost, so it is placed at
@@ -100,7 +123,7 @@ export function slowdownOf({ record }: RunHistory, time: TimeSpan, node: string)
  * last seconds, and all its timers may have been that late. The median counts, because a single late node has a problem
  * of its own.
  */
-function lateTimers(history: RunHistory): TimeSpan[] {
+function lateTimers(history: RunHistory, assumedShare: AssumedShare): TimeSpan[] {
   const { rounds } = history
   const unwatchedMs = usualRoundMs(rounds) + RESPONDS_WITHIN_MS
   const reportedMs = lateness.shownMs + POLL_MS
@@ -109,8 +132,8 @@ function lateTimers(history: RunHistory): TimeSpan[] {
     const from = rounds[index - 1]?.at ?? history.record.previous?.endedAt ?? to
     // The runner took no samples for so long that the machine itself may have stood still.
     if (to - from > unwatchedMs) return { from, to }
-    // No node has answered, perhaps because the machine is too busy. The runner's own wait for a CPU is used instead.
-    if (digests.size === 0) return lostPart({ from, to }, (to - from) * runnerShare(history.record, { from, to }))
+    // No node has answered, perhaps because the machine is too busy.
+    if (digests.size === 0) return lostPart({ from, to }, (to - from) * assumedShare({ from, to }))
     // The delay of a node that a fault has slowed says nothing about the machine. It shows for `reportedMs` afterwards.
     const isSlowed = (node: string): boolean =>
       timelineOf(history, node).slowed.some(slowed => slowed.from <= to && to <= slowed.to + reportedMs)
@@ -122,7 +145,12 @@ function lateTimers(history: RunHistory): TimeSpan[] {
 }
 
 /** Returns the times that one node lost by waiting for a CPU. The kernel counts how long its threads waited. */
-function cpuWaits({ record, lastRoundAt }: RunHistory, timeline: NodeTimeline, usage: RunRecord['usage']): TimeSpan[] {
+function cpuWaits(
+  { lastRoundAt }: RunHistory,
+  timeline: NodeTimeline,
+  usage: RunRecord['usage'],
+  assumedShare: AssumedShare,
+): TimeSpan[] {
   const { slowed, stops, answers } = timeline
   const waits = usage.slice(1).flatMap((now, index) => {
     const before = required(usage[index], 'usage sample', index)
@@ -134,14 +162,12 @@ function cpuWaits({ record, lastRoundAt }: RunHistory, timeline: NodeTimeline, u
     if (partsInside(slowed, time).length > 0) return []
     return lostPart(time, waitMs)
   })
-  // A node reports no waits while it starts. It needs a CPU all that time, so it is assumed to lose the same share of
-  // its time as the runner.
+  // A node reports no waits while it starts. It needs a CPU all that time, so the assumed share applies to all of it.
   const starts = stops.flatMap(({ how, from: endedAt, to: from }) => {
     const first = answers.find(({ at, status }) => at > from && status.startedAt > endedAt - POLL_MS)
     if (how === 'pause' || !Number.isFinite(from)) return []
     const to = first?.at ?? lastRoundAt
-    const share = runnerShare(record, { from, to })
-    return to > from ? lostPart({ from, to }, (to - from) * share) : []
+    return to > from ? lostPart({ from, to }, (to - from) * assumedShare({ from, to })) : []
   })
   return [...waits, ...starts]
 }

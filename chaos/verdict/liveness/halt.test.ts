@@ -25,6 +25,7 @@ import {
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
 import { testFinding } from '../../../test/fixtures/chaos/verdict-tables.ts'
+import { lacksAt } from '../../../test/fixtures/sites.ts'
 
 const bft = testnet({ blocks: 'turns', finality: 'instant', checkpointInterval: 1 })
 const raft = all(bft, testnet({ blocks: 'leader', quorum: { numerator: 1, denominator: 2, isMajority: true } }))
@@ -239,9 +240,17 @@ describe('the blocks that count as checked', () => {
 })
 
 describe('before the first fault', () => {
-  const busyRunner: RecordChange = run => {
-    run.contention = [7_000, 9_000, 11_000, 13_000, 15_000].map(at => ({ at, share: 0.2 }))
+  const runnerWaits =
+    (share: number): RecordChange =>
+    run => {
+      run.contention = [7_000, 9_000, 11_000, 13_000, 15_000].map(at => ({ at, share }))
+    }
+  const nodesWait: RecordChange = run => {
+    run.usage = names.flatMap(node =>
+      [6_000, 16_000].map(at => ({ node, at, cpuMs: 0.2 * at, waitMs: 0.8 * at, memoryBytes: 1, diskBytes: 1 })),
+    )
   }
+  const attached = testnet({ lacks: lacksAt('url') })
   const quick = all(bft, testnet({ blockWithin: '5s' }))
   testFinding('halt', [
     [
@@ -258,6 +267,15 @@ describe('before the first fault', () => {
       grows({ gapAfter: pausing(6_000, 16_000) }),
       quick,
       lateBy(0.8, 0, 16_000),
+    ],
+    [
+      'the machine was late then, but others have started the nodes',
+      'late-machine',
+      'beginning before the faults',
+      grows({ gapAfter: pausing(6_000, 16_000) }),
+      quick,
+      lateBy(0.8, 0, 16_000),
+      attached,
     ],
     ['its first block comes late', 'passed', '', grows({ gapAfter: pausing(0, 12_000) }), quick],
     [
@@ -284,7 +302,25 @@ describe('before the first fault', () => {
       'no answer for 10.0 s',
       grows(),
       hung(6_000, 16_000, names),
-      busyRunner,
+      runnerWaits(0.2),
+    ],
+    [
+      'all hang, and only the runner is known to be busy',
+      'late-machine',
+      'no answer for 10.0 s',
+      grows(),
+      hung(6_000, 16_000, names),
+      runnerWaits(0.8),
+    ],
+    ['all hang while they wait for a CPU', 'passed', '', grows(), hung(6_000, 16_000, names), nodesWait],
+    [
+      'one hangs on a late machine, but others have started the nodes',
+      'late-machine',
+      'no answer for 10.0 s',
+      grows(),
+      hung(6_000, 16_000, ['b']),
+      lateBy(0.8, 0, 16_000),
+      attached,
     ],
     ['it is still starting', 'passed', '', grows(), hung(1_000, 16_000, ['b'])],
   ])
