@@ -25,11 +25,6 @@ import {
   nodeContainer,
 } from '../../testnet/observing/pods.ts'
 
-/**
- * The exit codes of a container that SIGKILL or SIGTERM has ended. No node supervisor sends these signals to itself.
- * SIGTERM gives its code only to a program that is still starting, and does not handle the signal yet.
- */
-const SIGNALLED = [137, 143]
 /** The kubelet's reasons for an end that the container's program did not cause. */
 const OUTSIDE_ENDS = ['Unknown', 'ContainerStatusUnknown']
 /** An event and the change of the pod that it explains arrive within this time of each other. */
@@ -39,6 +34,9 @@ const DNS = 'DNS'
 
 type Reason = Interruption['reasons'][number]
 export type ContainerEnd = ReturnType<typeof endsIn>[number]
+
+/** Returns whether SIGKILL or SIGTERM has ended the container. Its exit code is then 128 plus the signal's number. */
+export const isSignalled = ({ exitCode }: ContainerEnd): boolean => exitCode === 137 || exitCode === 143
 
 export interface PodHistoryOptions {
   /**
@@ -213,12 +211,8 @@ export class PodHistory {
     const lines = end.message?.trim().split('\n') ?? []
     const last = readJsonLogLine(lines.at(-1) ?? '')
     const stoppedAt = last?.message === SUPERVISOR_STOPPING ? last.at : undefined
-    if (
-      stoppedAt !== undefined ||
-      SIGNALLED.includes(end.exitCode) ||
-      readMemoryKill(end) ||
-      OUTSIDE_ENDS.includes(end.reason ?? '')
-    ) {
+    // No node supervisor sends a signal to itself. SIGTERM ends one only while it starts, and has no handler yet.
+    if (stoppedAt !== undefined || isSignalled(end) || readMemoryKill(end) || OUTSIDE_ENDS.includes(end.reason ?? '')) {
       this.#recordStop(node, end, now, stoppedAt)
       return
     }

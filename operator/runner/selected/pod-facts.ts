@@ -6,7 +6,7 @@ import { memoryExit } from '../../../api/control/out-of-memory.ts'
 import type { ProcessExit } from '../../../api/observing/node-exit.ts'
 import { NODE_CONTAINER } from '../../build/stateful-set.ts'
 import type { Pod, Service } from '../../runtime/resource.ts'
-import type { ContainerEnd } from '../pods/pod-history.ts'
+import { type ContainerEnd, isSignalled } from '../pods/pod-history.ts'
 
 /**
  * Returns the pod with only the node's container, under the name that it has in Trellis' own pods. The functions below
@@ -45,10 +45,11 @@ export function dataAfter(takes: 'process' | 'pod', { spec }: Pod, writesTo: rea
  * Returns whether the container was ended from outside. It does not rely on events, because a kubelet drops them when a
  * pod has many.
  */
-export function isOutsideEnd({ exitCode, reason = 'Error' }: ContainerEnd, { spec }: Pod): boolean {
+export function isOutsideEnd(end: ContainerEnd, { spec }: Pod): boolean {
+  const { exitCode, reason = 'Error' } = end
   const { livenessProbe, startupProbe } = spec?.containers[0] ?? {}
-  const isSignalled = exitCode === 137 || exitCode === 143 || (exitCode === 0 && Boolean(livenessProbe ?? startupProbe))
-  return isSignalled || (reason !== 'Error' && reason !== 'Completed')
+  const mayHaveFailedProbe = exitCode === 0 && Boolean(livenessProbe ?? startupProbe)
+  return isSignalled(end) || mayHaveFailedProbe || (reason !== 'Error' && reason !== 'Completed')
 }
 
 /** Returns the crash of a container that ran out of memory under its own limit. */
