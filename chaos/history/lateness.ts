@@ -21,20 +21,20 @@ import { partsInside, totalMs, unionOf } from './spans.ts'
  * most.
  */
 export const lateMs = (history: RunHistory, time: TimeSpan, node?: string): number =>
-  lossIn(history.record, lostTimes(history), time, node)
+  lossIn(lostTimes(history), time, node, stallsAtEnds(history.record, time))
 
 /**
- * Returns the lateness that the judge subtracts from a span without making the run inconclusive. A young testnet keeps
- * any machine busy, so this is 0 once the faults have begun, and for nodes that Trellis has not started. The runner's
- * own wait for a CPU does not count here, because the nodes may be on another machine.
+ * Returns the lateness that the judge subtracts from a span without making the run inconclusive. It does so because a
+ * testnet that has just started keeps any machine busy. So this is 0 after the faults have begun, and for nodes that
+ * Trellis has not started. Only what the nodes have reported counts, because the runner may be on another machine.
  */
 export function forgivenMs(history: RunHistory, time: TimeSpan, node?: string): number {
-  const { record, injecting } = history
-  return time.to <= injecting && can(record.testnet, 'starts') ? lossIn(record, measuredTimes(history), time, node) : 0
+  const isYoung = time.to <= history.injecting && can(history.record.testnet, 'starts')
+  return isYoung ? lossIn(reportedTimes(history), time, node) : 0
 }
 
-function lossIn(record: RunRecord, { machine, byNode }: LostTimes, time: TimeSpan, node?: string): number {
-  const shared = unionOf([...partsInside(machine, time), ...stallsAtEnds(record, time)])
+function lossIn({ machine, byNode }: LostTimes, time: TimeSpan, node?: string, stalls: TimeSpan[] = []): number {
+  const shared = unionOf([...partsInside(machine, time), ...stalls])
   const lost = (node ? [byNode.get(node) ?? []] : [...byNode.values()]).map(lostTimesOfNode =>
     totalMs(unionOf([...shared, ...partsInside(lostTimesOfNode, time)])),
   )
@@ -68,28 +68,24 @@ interface LostTimes {
   readonly byNode: ReadonlyMap<string, readonly TimeSpan[]>
 }
 
-/** Returns the share of a time that a node is assumed to have lost while it reported nothing. */
-type AssumedShare = (time: TimeSpan) => number
-
-/** Returns the lost times, with the runner's own wait for a CPU in place of what the nodes did not report. */
-const lostTimes = oncePerHistory(history => findLostTimes(history, time => runnerShare(history.record, time)))
-
-/** Returns the lost times without any such assumption. */
-const measuredTimes = oncePerHistory(history => findLostTimes(history, () => 0))
-
-function findLostTimes(history: RunHistory, assumedShare: AssumedShare): LostTimes {
+/** Returns the lost times that the nodes have reported themselves. */
+const reportedTimes = oncePerHistory((history): LostTimes => {
   const usage = Map.groupBy(history.record.usage, ({ node }) => node)
   const timelines = [...timelinesOf(history).values()]
   return {
-    machine: unionOf(lateTimers(history, assumedShare)),
-    byNode: new Map(
-      timelines.map(timeline => [
-        timeline.name,
-        cpuWaits(history, timeline, usage.get(timeline.name) ?? [], assumedShare),
-      ]),
-    ),
+    machine: unionOf(lateTimers(history)),
+    byNode: new Map(timelines.map(timeline => [timeline.name, cpuWaits(timeline, usage.get(timeline.name) ?? [])])),
   }
-}
+})
+
+/** Returns all lost times. Where the nodes have reported nothing, they are assumed to be as late as the runner. */
+const lostTimes = oncePerHistory((history): LostTimes => {
+  const { machine, byNode } = reportedTimes(history)
+  return {
+    machine: unionOf([...machine, ...lostWithoutAnswers(history)]),
+    byNode: new Map([...byNode].map(([node, waits]) => [node, [...waits, ...lostInStarts(history, node)]])),
+  }
+})
 
 /**
  * Returns `lostMs` of a span as a span of its own. The record does not show when the time was lost, so it is placed at
@@ -123,17 +119,10 @@ export function slowdownOf({ record }: RunHistory, time: TimeSpan, node: string)
  * last seconds, and all its timers may have been that late. The median counts, because a single late node has a problem
  * of its own.
  */
-function lateTimers(history: RunHistory, assumedShare: AssumedShare): TimeSpan[] {
-  const { rounds } = history
-  const unwatchedMs = usualRoundMs(rounds) + RESPONDS_WITHIN_MS
+function lateTimers(history: RunHistory): TimeSpan[] {
   const reportedMs = lateness.shownMs + POLL_MS
-  return rounds.flatMap(({ at: to, digests }, index) => {
-    // In a soak, the first samples follow the last ones of the run before.
-    const from = rounds[index - 1]?.at ?? history.record.previous?.endedAt ?? to
-    // The runner took no samples for so long that the machine itself may have stood still.
-    if (to - from > unwatchedMs) return { from, to }
-    // No node has answered, perhaps because the machine is too busy.
-    if (digests.size === 0) return lostPart({ from, to }, (to - from) * assumedShare({ from, to }))
+  return history.rounds.flatMap(({ at: to, digests }, index) => {
+    const from = previousRoundAt(history, index) ?? to
     // The delay of a node that a fault has slowed says nothing about the machine. It shows for `reportedMs` afterwards.
     const isSlowed = (node: string): boolean =>
       timelineOf(history, node).slowed.some(slowed => slowed.from <= to && to <= slowed.to + reportedMs)
@@ -145,14 +134,8 @@ function lateTimers(history: RunHistory, assumedShare: AssumedShare): TimeSpan[]
 }
 
 /** Returns the times that one node lost by waiting for a CPU. The kernel counts how long its threads waited. */
-function cpuWaits(
-  { lastRoundAt }: RunHistory,
-  timeline: NodeTimeline,
-  usage: RunRecord['usage'],
-  assumedShare: AssumedShare,
-): TimeSpan[] {
-  const { slowed, stops, answers } = timeline
-  const waits = usage.slice(1).flatMap((now, index) => {
+function cpuWaits({ slowed }: NodeTimeline, usage: RunRecord['usage']): TimeSpan[] {
+  return usage.slice(1).flatMap((now, index) => {
     const before = required(usage[index], 'usage sample', index)
     const time = { from: before.at, to: now.at }
     // The counters of a new process begin at zero.
@@ -162,12 +145,36 @@ function cpuWaits(
     if (partsInside(slowed, time).length > 0) return []
     return lostPart(time, waitMs)
   })
-  // A node reports no waits while it starts. It needs a CPU all that time, so the assumed share applies to all of it.
-  const starts = stops.flatMap(({ how, from: endedAt, to: from }) => {
+}
+
+/** Returns the times that the machine is assumed to have lost while the runner got no answers. */
+function lostWithoutAnswers(history: RunHistory): TimeSpan[] {
+  const { rounds, record } = history
+  const unwatchedMs = usualRoundMs(rounds) + RESPONDS_WITHIN_MS
+  return rounds.flatMap(({ at: to, digests }, index) => {
+    const from = previousRoundAt(history, index) ?? to
+    // The runner took no samples for so long that the machine itself may have stood still.
+    if (to - from > unwatchedMs) return { from, to }
+    // If no node has answered, the machine may be too busy. The runner's own wait for a CPU shows that.
+    return digests.size === 0 ? lostPart({ from, to }, (to - from) * runnerShare(record, { from, to })) : []
+  })
+}
+
+/**
+ * Returns the times that a node is assumed to have lost while it started. It reports no waits then, but needs a CPU all
+ * that time, so it loses the same share of its time as the runner.
+ */
+function lostInStarts(history: RunHistory, node: string): TimeSpan[] {
+  const { stops, answers } = timelineOf(history, node)
+  return stops.flatMap(({ how, from: endedAt, to: from }) => {
     const first = answers.find(({ at, status }) => at > from && status.startedAt > endedAt - POLL_MS)
     if (how === 'pause' || !Number.isFinite(from)) return []
-    const to = first?.at ?? lastRoundAt
-    return to > from ? lostPart({ from, to }, (to - from) * assumedShare({ from, to })) : []
+    const to = first?.at ?? history.lastRoundAt
+    const share = runnerShare(history.record, { from, to })
+    return to > from ? lostPart({ from, to }, (to - from) * share) : []
   })
-  return [...waits, ...starts]
 }
+
+/** Returns the time of the round before this one. In a soak, the first round follows the end of the run before. */
+const previousRoundAt = ({ rounds, record }: RunHistory, index: number): number | undefined =>
+  rounds[index - 1]?.at ?? record.previous?.endedAt

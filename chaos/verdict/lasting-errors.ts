@@ -8,6 +8,7 @@ import { span } from '../../foundation/text/format.ts'
 import { REPEATS } from '../history/constants.ts'
 import { respondsWithinMs } from '../history/heal.ts'
 import type { RunHistory } from '../history/history.ts'
+import { forgivenMs } from '../history/lateness.ts'
 import { timelineOf } from '../history/nodes/timeline.ts'
 import { lastIndexUpTo, partsInside, totalMs } from '../history/spans.ts'
 import { moment } from '../history/wording.ts'
@@ -161,7 +162,7 @@ function judgeStreak(
   { within }: RequestKind,
   serving: readonly TimeSpan[],
 ): Answer | undefined {
-  const { record, lastRoundAt, injecting } = history
+  const { record, lastRoundAt } = history
   const { ms: limitMs, field } = within ?? { ms: respondsWithinMs(record.testnet), field: 'promises.respondsWithin' }
   const { node, start: beganAt } = required(streak.tries[0], 'the first try of a streak')
   const owed = oneAfterAnother(
@@ -198,7 +199,7 @@ function judgeStreak(
   if (answer.holds === false) return answer
   // A testnet that has just started keeps any machine busy. So a streak that ended before the faults, and that a late
   // machine explains, does not even make the run inconclusive (ADR 10).
-  if (answer.cause === 'late-machine' && time.to <= injecting && !mayGoOn) return undefined
+  if (answer.cause === 'late-machine' && missedMs <= forgivenMs(history, time, node) && !mayGoOn) return undefined
   return { ...answer, isOpen: mayGoOn }
 }
 

@@ -197,7 +197,7 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
     const experiment = { faults: [], heal: { within: '10s', observe: '10s' } }
     const { passed, record } = await expectVerdict(cli, 'passed', experiment, '--on', file)
     expect(passed).toMatchObject({ transactions: true, results: true })
-    // A node at a URL reports no usage, so only the runner's own wait for a CPU can show that the machine is busy.
+    // A node at a URL reports no usage, so the judge needs the runner's own wait for a CPU.
     expect(record.usage).toEqual([])
     expect(record.contention ?? []).not.toEqual([])
   })

@@ -88,14 +88,14 @@ export async function sampleUsage(
 }
 
 /**
- * Records the share of its time for which the runner waits for a CPU, which shows how busy the machine is. For nodes
- * that Trellis has not started, the judge has no other measure of that. A run that can be repeated exactly does not
- * depend on the machine, so nothing is recorded for it.
+ * Records the share of its time for which the runner waits for a CPU, which shows how busy the machine is. The judge
+ * uses it for nodes that do not report their own wait. A run that can be repeated exactly does not depend on the
+ * machine, so nothing is recorded for it.
  */
 export async function recordContention(session: Session, signal: AbortSignal): Promise<void> {
   const { recorder, now } = session
   if (can(session.testnet, 'determinism')) return
-  const everyMs = sampleIntervalMs(session, session.clients.size)
+  const everyMs = sampleIntervalMs(session, 1)
   let before = readOwnSchedule()
   while (!signal.aborted) {
     await pause(everyMs, signal)

@@ -21,6 +21,7 @@ import {
   silent,
   slightDelay,
   testnet,
+  unsampled,
   withoutEvents,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { names, times } from '../../../test/fixtures/chaos/recorded-runs.ts'
@@ -276,6 +277,14 @@ describe('before the first fault', () => {
       quick,
       lateBy(0.8, 0, 16_000),
       attached,
+    ],
+    [
+      'the runner took no samples for a part of that time',
+      'late-machine',
+      'beginning before the faults',
+      grows({ gapAfter: pausing(6_000, 16_000) }),
+      quick,
+      unsampled(7_000, 15_000),
     ],
     ['its first block comes late', 'passed', '', grows({ gapAfter: pausing(0, 12_000) }), quick],
     [

@@ -24,6 +24,7 @@ import {
   withEvent,
 } from '../../../test/fixtures/chaos/record-changes.ts'
 import { withWorkload } from '../../../test/fixtures/chaos/transaction-changes.ts'
+import { lacksAt } from '../../../test/fixtures/sites.ts'
 import { verdictJunit } from '../../report/formats/junit.ts'
 import { FindingsSection } from '../../report/html/sections/findings.ts'
 import { summaryLines } from '../../report/terminal/summary.ts'
@@ -106,6 +107,7 @@ const each = (seconds: number[], change: (second: number) => RecordChange) => al
 const readErrors = (seconds: number[], more: Partial<OperationOf<'read'>> = {}) =>
   each(seconds, second => read(second, 'slot', null, { ...error, ...more }))
 const late = [45, 50, 55]
+const errsEarlyOnLateMachine = all(readErrors([8, 12, 16]), read(18, 'slot', 'v18'), lateBy(0.8, 0, 18_000))
 const errs = all(
   readErrors(late),
   each(late, second => lookup(second, 't30', error)),
@@ -205,6 +207,14 @@ testFindingAfter('reads', all(chain, opened), [
   ['only for one key', 'promise', 'b failed the read of slot for 10.0 s', errs, accountIsRead],
   ['it recovers too late', 'promise', 'respondsWithin', errs, read(60, 'slot', 'v60')],
   ['it does so before the faults', 'promise', '', readErrors([8, 12, 16])],
+  ['the machine was late then', 'passed', '', errsEarlyOnLateMachine],
+  [
+    'but others have started the node',
+    'late-machine',
+    'b failed',
+    errsEarlyOnLateMachine,
+    testnet({ lacks: lacksAt('url') }),
+  ],
   ['it answers in between', 'passed', /cannot tell for 4$/, errs, read(52, 'slot', 'v52')],
   ['its errors are brief', 'passed', '', readErrors([45, 46, 47, 48])],
   ['they are about a past height', 'passed', '', readErrors(late, { height: 40 })],
