@@ -1,6 +1,7 @@
 // Turns any error into sentences with a fix, and a code that a program can act on.
 import { formatProblem, InputError } from '../api/parsing/errors.ts'
 import { PreflightFailed } from '../chaos/runner/phases/preflight.ts'
+import { NewerFormatError } from '../foundation/stored-format.ts'
 import { LocalError, type LocalErrorCode } from '../local/errors.ts'
 import { explainApiError } from './cluster/api-errors.ts'
 import { SeveralRefusals, UsageError } from './errors.ts'
@@ -30,6 +31,7 @@ export function describeFailure(error: unknown): Failure {
   if (error instanceof LocalError)
     return failure(localCodes[error.code] ?? 'refused', [`${error.message}; ${error.fix}`], error.detail)
   if (error instanceof UsageError) return failure(error.code, [`${error.message}; ${error.fix}`])
+  if (error instanceof NewerFormatError) return failure('refused', [error.message])
   const refused = explainApiError(error)
   if (refused) return failure('cluster', refused)
   const stack = error instanceof Error ? (error.stack ?? error.message) : String(error)

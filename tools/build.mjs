@@ -111,7 +111,8 @@ const sodiumOnlyIfUsed = {
   setup: ({ onResolve }) =>
     onResolve({ filter: /^sodium-native$/ }, ({ path }) => ({ path, external: true, sideEffects: false })),
 }
-const notInstalled = isForDemo ? missingInDemo(JSON.parse(readFileSync('package.json', 'utf8'))) : []
+const manifest = JSON.parse(readFileSync('package.json', 'utf8'))
+const notInstalled = isForDemo ? missingInDemo(manifest) : []
 const options = {
   outdir: OUT_FOLDER,
   bundle: true,
@@ -125,7 +126,7 @@ const options = {
   lineLimit: 200,
   sourcemap: false,
   metafile: true,
-  define: { TRELLIS_BUILD_ID: JSON.stringify(computeBuildId('.')) },
+  define: { TRELLIS_BUILD_ID: JSON.stringify(computeBuildId('.')), TRELLIS_RELEASE: JSON.stringify(manifest.version) },
   logLevel: 'warning',
   // Ink loads React's developer tools only with DEV=true.
   external: [...nativePackageNames, WEBRTC_PACKAGE, 'react-devtools-core', ...notInstalled],
