@@ -43,6 +43,7 @@ const alwaysHonoured = [
   'network.topology.shape',
   ...['protocol', 'blockInterval', 'finality', 'promises', 'calendar'].map(field => `chain.${field}`),
   ...['name', 'role', 'count', 'weight', 'peers', 'nodes'].map(field => `groups.${field}`),
+  'groups.client.settingsFiles',
   ...['api', 'status', 'watch', 'submit', 'lookup', 'read', 'accounts', 'startTimeout'].map(
     field => `groups.client.exec.${field}`,
   ),

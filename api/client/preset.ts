@@ -240,15 +240,19 @@ function overrideWith(below: Fields, above: Fields): Fields {
 }
 
 /**
- * Merges the settings of a client over those of its preset. `args` and `exec.keep` are appended instead of replaced.
- * Otherwise a testnet that keeps a log would drop the signing state that its preset keeps.
+ * Merges the settings of a client over those of its preset. `args`, `settingsFiles` and `exec.keep` are appended
+ * instead of replaced. Otherwise a testnet that keeps a log would drop the signing state that its preset keeps.
  */
 export function overrideClient(below: Fields, above: Fields): Fields {
-  const [args, keep] = [['args'], ['exec', 'keep']].map(path => {
+  const [args, settingsFiles, keep] = [['args'], ['settingsFiles'], ['exec', 'keep']].map(path => {
     const lists = [below, above].map(layer => valueAt(layer, path))
     return lists.every(Array.isArray) ? lists.flat() : undefined
   })
-  return override(below, above, { ...(args && { args }), ...(keep && { exec: { keep } }) })
+  return override(below, above, {
+    ...(args && { args }),
+    ...(settingsFiles && { settingsFiles }),
+    ...(keep && { exec: { keep } }),
+  })
 }
 
 /** Returns the merged `chain` of a preset's layers, with the default of its `protocol`. */

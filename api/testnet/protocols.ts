@@ -64,6 +64,14 @@ export const clientNameOf = (
 ): ClientName | 'exec' | undefined =>
   protocol === 'trellis' ? execution : (codePresetOf(settings) ?? presetsFor(protocol)[0] ?? 'exec')
 
+export const settingsFiles = z
+  .array(z.string().min(1).max(512))
+  .max(64)
+  .optional()
+  .describe(
+    "The files that hold the chain's settings and no secret, such as `genesis.json`, besides those that the preset names. Each is the end of a path: in `files`, in a command, of the setup or of a mount. They stay in the logs and the testnet.yaml of a run, from which the values of all other files are left out.",
+  )
+
 const clientSettings = z.strictObject({
   preset: z
     .enum(presetNames)
@@ -111,6 +119,7 @@ const clientSettings = z.strictObject({
     .describe(
       "Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset or of the setup.",
     ),
+  settingsFiles,
 })
 export type ClientSettings = z.infer<typeof clientSettings>
 /** The settings of a group that names no client. */

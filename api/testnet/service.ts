@@ -10,7 +10,7 @@ import { image, podSettings } from '../cluster/pod-settings.ts'
 import { leadingName } from '../parsing/metadata.ts'
 import { MAX_HASH_CHARS } from '../values/hash.ts'
 import { duration } from '../values/units.ts'
-import { MAX_FILE_CHARS } from './protocols.ts'
+import { MAX_FILE_CHARS, settingsFiles } from './protocols.ts'
 
 export const MAX_SERVICES = 16
 export const MAX_USED_NODES = 16
@@ -83,6 +83,7 @@ export const serviceSchema = z.strictObject({
     .record(clientPath, z.string().max(MAX_FILE_CHARS))
     .optional()
     .describe("Texts of files by their path in the service's folder. They are written at every start."),
+  settingsFiles,
   ports: z
     .record(shortName, z.int())
     .optional()

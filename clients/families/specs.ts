@@ -20,12 +20,21 @@ export const protocolSpecs = { cometbft: cometbftProtocol, cosmos: cosmosProtoco
 /** The values of `chain.execution`: the clients that execute the blocks of Trellis' own chain. */
 export const executionSpecs = { geth: gethExecution }
 
-/** The presets that are code (ADR 24), with the ports that their users expect. A protocol's first is its default. */
+const cometbftSettingsFiles = ['config/genesis.json', 'config/config.toml'] as const
+
+/**
+ * The presets that are code (ADR 24), with the ports that their users expect and the files that hold the chain's
+ * settings. A protocol's first is its default.
+ */
 export const clientSpecs = {
-  cometbft: { protocol: 'cometbft', ports: cometbftPorts },
-  cosmos: { protocol: 'cosmos', ports: cosmosPorts },
-  btcd: { protocol: 'bitcoin', ports: btcdPorts },
-  geth: { protocol: 'trellis', ports: gethPorts },
+  cometbft: { protocol: 'cometbft', ports: cometbftPorts, settingsFiles: cometbftSettingsFiles },
+  cosmos: {
+    protocol: 'cosmos',
+    ports: cosmosPorts,
+    settingsFiles: [...cometbftSettingsFiles, 'config/app.toml', 'config/client.toml'],
+  },
+  btcd: { protocol: 'bitcoin', ports: btcdPorts, settingsFiles: ['btcd.conf'] },
+  geth: { protocol: 'trellis', ports: gethPorts, settingsFiles: ['genesis.json', 'config.toml'] },
 } as const
 
 /** These presets are YAML files in clients/presets/. Each has its program, and where to get that. */

@@ -11,6 +11,7 @@ spec:
       halving: { every: 150, wait: false }
       coinbase-maturity: { lasts: 100 }
   client:
+    settingsFiles: [bitcoin.conf]
     files:
       # Addresses count only with the name of the chain before them.
       bitcoin.conf:

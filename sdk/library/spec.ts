@@ -1695,6 +1695,12 @@ export interface TestnetDocument {
                     [k: string]: unknown
                   }
             }
+            /**
+             * The files that hold the chain's settings and no secret, such as `genesis.json`, besides those that the preset names. Each is the end of a path: in `files`, in a command, of the setup or of a mount. They stay in the logs and the testnet.yaml of a run, from which the values of all other files are left out. At most 64 items.
+             *
+             * @maxItems 64
+             */
+            settingsFiles?: string[]
           }
       /**
        * Which of `spec.releases` the nodes start with. With `joins`, `next` makes a new node sync the old history with the new release. Default: `previous`.
@@ -1963,6 +1969,12 @@ export interface TestnetDocument {
       files?: {
         [k: string]: string
       }
+      /**
+       * The files that hold the chain's settings and no secret, such as `genesis.json`, besides those that the preset names. Each is the end of a path: in `files`, in a command, of the setup or of a mount. They stay in the logs and the testnet.yaml of a run, from which the values of all other files are left out. At most 64 items.
+       *
+       * @maxItems 64
+       */
+      settingsFiles?: string[]
       /**
        * The TCP ports of the service by name, outside of 17400 to 17999. The service must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.
        */

@@ -13,6 +13,7 @@ spec:
       - [hermes, --config, config.toml, create, channel, --new-client-connection, --yes,
          --a-chain, '{TRELLIS_CHAIN_ID}', --a-port, transfer, --b-chain, '{TRELLIS_OTHER_CHAIN_ID}', --b-port, transfer]
     command: [hermes, --config, config.toml, start]
+    settingsFiles: [config.toml]
     files:
       # This file makes `trellis save` include the service, so that a restored relayer does not open a second channel.
       outputs.json: '{}'

@@ -2420,6 +2420,14 @@ spec:
                             type: object
                             description: "Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset or of the setup."
                             x-kubernetes-preserve-unknown-fields: true
+                          settingsFiles:
+                            description: "The files that hold the chain's settings and no secret, such as `genesis.json`, besides those that the preset names. Each is the end of a path: in `files`, in a command, of the setup or of a mount. They stay in the logs and the testnet.yaml of a run, from which the values of all other files are left out. At most 64 items."
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: string
+                              minLength: 1
+                              maxLength: 512
                       release:
                         description: "Which of `spec.releases` the nodes start with. With `joins`, `next` makes a new node sync the old history with the new release. Default: `previous`."
                         type: string
@@ -3389,6 +3397,14 @@ spec:
                         additionalProperties:
                           type: string
                           maxLength: 262144
+                      settingsFiles:
+                        description: "The files that hold the chain's settings and no secret, such as `genesis.json`, besides those that the preset names. Each is the end of a path: in `files`, in a command, of the setup or of a mount. They stay in the logs and the testnet.yaml of a run, from which the values of all other files are left out. At most 64 items."
+                        maxItems: 64
+                        type: array
+                        items:
+                          type: string
+                          minLength: 1
+                          maxLength: 512
                       ports:
                         description: The TCP ports of the service by name, outside of 17400 to 17999. The service must listen at `{host}` and `{port.NAME}`, because Trellis may move them. Requests go to the port `api`, or to the only one.
                         type: object
