@@ -1,6 +1,7 @@
 // Builds the program from its commands, and turns every error into one message and an exit code.
 import { Command, CommanderError, Help, Option } from 'commander'
 import { UsageError } from '../sdk/errors.ts'
+import { removeLeftovers } from '../sdk/leftovers.ts'
 import { PLUGIN, PROGRAM } from '../sdk/program-names.ts'
 import { addChaos } from './commands/chaos/chaos.ts'
 import { addCheck } from './commands/check.ts'
@@ -112,6 +113,9 @@ export function buildCommands(terminal: Terminal, setExit: SetExit): Command {
     let target = program
     for (const word of words) target = target.commands.find(command => command.name() === word) ?? target
     target.help()
+  })
+  program.hook('preAction', async () => {
+    for (const warning of await removeLeftovers()) terminal.err(`warning: ${warning}`)
   })
   if (terminal.program === PLUGIN)
     program.hook('preAction', (_program, command) => {

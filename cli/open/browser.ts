@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { temporaryFolder } from '../../sdk/leftovers.ts'
 import type { Terminal } from '../terminal.ts'
 
 /**
@@ -12,8 +12,8 @@ import type { Terminal } from '../terminal.ts'
  * private file that redirects to the URL. Returns a function that removes that file.
  */
 export function launchBrowser(url: string, terminal: Terminal): () => void {
-  const folder = mkdtempSync(join(tmpdir(), 'trellis-open-'))
-  const file = join(folder, 'open.html')
+  const folder = temporaryFolder('open')
+  const file = join(folder.path, 'open.html')
   writeFileSync(file, `<!doctype html><meta http-equiv="refresh" content="0; url=${url}">\n`, { mode: 0o600 })
   const program = terminal.env.BROWSER || (process.platform === 'darwin' ? 'open' : 'xdg-open')
   const failed = (): void =>
@@ -23,5 +23,5 @@ export function launchBrowser(url: string, terminal: Terminal): () => void {
     .once('error', failed)
     .once('exit', code => code === 0 || failed())
     .unref()
-  return () => rmSync(folder, { recursive: true, force: true })
+  return folder.remove
 }

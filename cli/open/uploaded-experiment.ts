@@ -1,7 +1,6 @@
 // Starts an experiment from a file that the user chose in the page.
 
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { privilegedPlaces } from '../../chaos/experiment/privileges.ts'
 import { parseResources } from '../../chaos/experiment/resources.ts'
@@ -9,6 +8,7 @@ import { writtenTraits } from '../../chaos/faults/table.ts'
 import { readExperiment } from '../../sdk/documents.ts'
 import type { ExperimentControl } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
+import { temporaryFolder } from '../../sdk/leftovers.ts'
 
 /**
  * Starts the experiment in `text`, and returns a sentence that confirms the start. `name` is used only in messages.
@@ -30,12 +30,8 @@ export async function startUploaded(
     throw new UsageError(`${name} has commands or checks, which the page does not start`, 'use `trellis chaos run`')
   if (spec.variations !== undefined)
     throw new UsageError(`${name} has \`variations\`, and the page cannot compare runs`, 'use `trellis chaos run`')
-  const folder = await mkdtemp(join(tmpdir(), 'trellis-page-'))
-  try {
-    const file = join(folder, 'uploaded.yaml')
-    await writeFile(file, text)
-    return await control.start(testnet, file)
-  } finally {
-    await rm(folder, { recursive: true })
-  }
+  using folder = temporaryFolder('page')
+  const file = join(folder.path, 'uploaded.yaml')
+  await writeFile(file, text)
+  return await control.start(testnet, file)
 }

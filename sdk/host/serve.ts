@@ -4,6 +4,7 @@
 import { connectRpc } from '../../foundation/rpc/connection.ts'
 import { InterruptedError } from '../errors.ts'
 import { describeFailure } from '../failure.ts'
+import { removeLeftovers } from '../leftovers.ts'
 import { TrellisError } from '../library/error.ts'
 import type { HostRpc } from '../library/protocol.ts'
 import { recordChannel } from '../library/record-channel.ts'
@@ -12,6 +13,8 @@ import { LibraryHost } from './host.ts'
 /** Serves calls until the parent disconnects. It then aborts the open calls, stops the testnet and exits. */
 export function serveParent(): void {
   const host = new LibraryHost()
+  // The library prints nothing, so only the next command warns of a leftover that stays.
+  const cleanedUp = removeLeftovers()
   const calls = new Map<number, { readonly abort: AbortController; readonly done: Promise<unknown> }>()
   const reason = new InterruptedError('the testnet was stopped during the call', 'await the call before you stop it')
 
@@ -27,7 +30,7 @@ export function serveParent(): void {
     perform(id, method, request) {
       if (method === 'stop') return stop().catch(throwExplained)
       const abort = new AbortController()
-      const done: Promise<unknown> = host[method](request as never, abort.signal)
+      const done: Promise<unknown> = cleanedUp.then<unknown>(() => host[method](request as never, abort.signal))
       calls.set(id, { abort, done })
       return done.catch(error => throwExplained(abort.signal.aborted ? reason : error)).finally(() => calls.delete(id))
     },

@@ -1,8 +1,6 @@
 // Produces the logs of a simulated run. A run writes none, because most runs pass. Instead its seed is simulated again,
 // which gives the same run.
 
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { readJsonLogLine } from '../../api/observing/json-log.ts'
 import { isAboutFaults, jsonLogText, type LogLine } from '../../api/observing/log-line.ts'
@@ -10,6 +8,7 @@ import type { RunRecord } from '../../chaos/journal/record.ts'
 import { type SimulationJob, WITNESSED } from '../../chaos/runner/simulation-job.ts'
 import { required } from '../../foundation/required.ts'
 import { readAt, sizeOf } from '../../local/state/log-file.ts'
+import { temporaryFolder } from '../../local/state/temporary.ts'
 import { mergeLogs, noticeAt } from '../logs/merge.ts'
 import { SimulationEnded, type Simulator } from './simulator.ts'
 
@@ -18,20 +17,16 @@ const PART_BYTES = 64 * 1024 * 1024
 
 /** Returns the lines of the job's nodes, up to the end of the run or to its crash. */
 export async function simulateLogs(simulator: Simulator, job: SimulationJob, record?: RunRecord): Promise<LogLine[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'trellis-logs-'))
-  try {
-    const logFile = join(folder, 'nodes.log')
-    await simulator.run({ ...job, logFile }).catch(error => {
-      if (!(error instanceof SimulationEnded && error.isDefect)) throw error
-    })
-    const logs = [...Map.groupBy(readLines(logFile), ({ node }) => node).values()]
-    return mergeLogs(
-      logs.map(lines => ({ size: lines.length, read: () => lines })),
-      record,
-    )
-  } finally {
-    rmSync(folder, { recursive: true, force: true })
-  }
+  using folder = temporaryFolder('logs')
+  const logFile = join(folder.path, 'nodes.log')
+  await simulator.run({ ...job, logFile }).catch(error => {
+    if (!(error instanceof SimulationEnded && error.isDefect)) throw error
+  })
+  const logs = [...Map.groupBy(readLines(logFile), ({ node }) => node).values()]
+  return mergeLogs(
+    logs.map(lines => ({ size: lines.length, read: () => lines })),
+    record,
+  )
 }
 
 function readLines(path: string): LogLine[] {

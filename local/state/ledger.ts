@@ -1,0 +1,121 @@
+// The *ledger* lets the next command clean up after a killed one. Before a process creates something that must not
+// outlive it, it writes a *note* into the state root, with its own identity and the thing. It removes the note after
+// the thing. So a note whose process has ended describes a leftover, which sdk/leftovers.ts removes.
+
+import { randomBytes } from 'node:crypto'
+import { lstatSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs'
+import { hostname } from 'node:os'
+import { join } from 'node:path'
+import { z } from 'zod'
+import { StoredFormat } from '../../foundation/stored-format.ts'
+import { identityOf, isAlive } from './process-identity.ts'
+import { rootOfStateFolders } from './state-folder.ts'
+
+/** The name of a note has the pid of its process, and a random id. */
+const NOTE_NAME = /^\.trellis-note-(\d+)-[0-9a-f]{12}$/
+
+/** What a note can describe. Each thing carries a random id, in its name or in a mark, which proves whose it is. */
+const thingSchema = z.discriminatedUnion('kind', [
+  /** A temporary file or folder, whose name ends with the id (temporary.ts). */
+  z.object({ kind: z.literal('path'), path: z.string().regex(/\.trellis-[0-9a-f]{12}$|\/trellis-\w+-[0-9a-f]{12}$/) }),
+])
+export type NotedThing = z.infer<typeof thingSchema>
+
+const noteFormat = new StoredFormat({ name: 'note' })
+const noteSchema = z.object({
+  /** Where `owner` has a meaning. */
+  machine: z.string(),
+  owner: z.object({ pid: z.int(), identity: z.string() }),
+  /** Counts the notes of one owner. */
+  sequence: z.int(),
+  thing: thingSchema,
+})
+
+export interface Note {
+  /** Removes the note. Call it when the thing is gone, or is meant to stay. It never throws. */
+  forget(): void
+}
+
+/** A note whose process has ended. */
+export interface Leftover extends Note, z.infer<typeof noteSchema> {
+  readonly file: string
+}
+
+let sequence = 0
+let ownIdentity: string | undefined
+
+/** Returns an id that nobody else's file or mark has. */
+export const randomId = (): string => randomBytes(6).toString('hex')
+
+/**
+ * Notes a thing that this process is about to create. It never throws: a command that needs no state root, such as a
+ * simulated run, must also work where it cannot write one.
+ */
+export function note(thing: NotedThing): Note {
+  const root = rootOfStateFolders(process.env)
+  const file = join(root, `.trellis-note-${process.pid}-${randomId()}`)
+  ownIdentity ??= identityOf(process.pid)
+  const owner = { pid: process.pid, identity: ownIdentity }
+  const text = JSON.stringify(noteFormat.stamp({ machine: thisMachine(), owner, sequence: sequence++, thing }))
+  try {
+    mkdirSync(root, { recursive: true, mode: 0o700 })
+    writeFileSync(file, text, { mode: 0o600, flag: 'wx' })
+  } catch {
+    // The process still removes the thing itself, unless it is killed.
+  }
+  return { forget: () => removeNote(file) }
+}
+
+/**
+ * Returns the notes of this user's ended processes. The later notes of a process come first, because their things may
+ * lie inside the earlier ones. It never throws.
+ */
+export function findLeftovers(): Leftover[] {
+  const root = rootOfStateFolders(process.env)
+  return namesIn(root)
+    .flatMap(name => {
+      const pid = NOTE_NAME.exec(name)?.[1]
+      return (pid && readLeftover(join(root, name), Number(pid))) || []
+    })
+    .sort((a, b) => b.sequence - a.sequence)
+}
+
+function readLeftover(file: string, pid: number): Leftover | undefined {
+  try {
+    const { uid, size } = lstatSync(file)
+    if (uid !== process.getuid?.()) return undefined
+    // The process was killed while it wrote the note, and so before it created the thing.
+    if (size === 0 && identityOf(pid) === undefined) return void removeNote(file)
+    const found = noteSchema.parse(noteFormat.open(JSON.parse(readFileSync(file, 'utf8')), file))
+    if (found.machine !== thisMachine() || isAlive(found.owner)) return undefined
+    return { ...found, file, forget: () => removeNote(file) }
+  } catch {
+    // Another command has just removed the note, or a newer release has written it.
+    return undefined
+  }
+}
+
+/** Machines and containers may share a state root, but cannot see each other's processes. */
+function thisMachine(): string {
+  try {
+    return `${hostname()} ${readlinkSync('/proc/self/ns/pid')}`
+  } catch {
+    return hostname()
+  }
+}
+
+function namesIn(root: string): string[] {
+  try {
+    return readdirSync(root)
+  } catch {
+    return []
+  }
+}
+
+function removeNote(file: string): void {
+  try {
+    rmSync(file, { force: true })
+  } catch {
+    // A later command finds that the thing is gone.
+  }
+}
