@@ -1,5 +1,9 @@
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { type Format, type Listing, listingLines } from './output.ts'
+import { parse } from 'yaml'
+import { printable } from '../foundation/text/printable.ts'
+import { hostileTexts } from '../test/support/hostile-text.ts'
+import { encodeOutput, type Format, type Listing, listingLines } from './output.ts'
 
 const rows = [
   { name: 'a', height: 5, ageMs: 10 },
@@ -38,3 +42,14 @@ test('the content of a line ignores its age', () => {
   const after = contents(older)
   expect(after.map((text, at) => text === before[at])).toEqual([true, true, false, true])
 })
+
+test.each(['json', 'yaml'] as const)(
+  '-o %s keeps every text exact, although the terminal gets no control character',
+  async format => {
+    const check = (text: string) => {
+      const value = { [text]: [text, `${'long '.repeat(15)}${text} ::error::folded`] }
+      expect(parse(printable(encodeOutput(value, format)))).toEqual(value)
+    }
+    await fc.assert(fc.property(hostileTexts, check), { numRuns: 500 })
+  },
+)

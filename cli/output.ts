@@ -1,7 +1,8 @@
 // Implements the option -o, which prints the same rows as a table, as names for a shell, or as JSON or YAML.
 import { InvalidArgumentError, Option } from 'commander'
-import { stringify } from 'yaml'
+import { Document, visit } from 'yaml'
 import { nearestOf } from '../api/parsing/explain.ts'
+import { printable, printableJson } from '../foundation/text/printable.ts'
 
 export type Format = 'table' | 'wide' | 'json' | 'yaml' | 'name'
 
@@ -28,9 +29,23 @@ export function outputOption(formats: readonly Format[]): Option {
   })
 }
 
-/** Serializes a value as JSON or YAML. */
+/** Serializes a value as JSON or YAML. The text is printable, so the terminal gets the exact value. */
 export function encodeOutput(value: unknown, format: 'json' | 'yaml'): string {
-  return format === 'json' ? JSON.stringify(value, null, 2) : stringify(value)
+  return printableJson(format === 'json' ? JSON.stringify(value, null, 2) : yamlOf(value))
+}
+
+/** Puts each text that needs escapes into double quotes, on one line, because only those can have them. */
+function yamlOf(value: unknown): string {
+  const document = new Document(value)
+  visit(document, {
+    Scalar(_, scalar) {
+      if (typeof scalar.value !== 'string') return
+      // A long text is folded, so any of its words may come to begin a line.
+      const words = scalar.value.replaceAll(' ', '\n')
+      if (printable(words) !== words) scalar.type = 'QUOTE_DOUBLE'
+    },
+  })
+  return document.toString({ doubleQuotedAsJSON: true })
 }
 
 /** Holds what a command shows at one moment. */
@@ -74,7 +89,7 @@ export function listingLines<T>(listing: Listing<T>, format: Format, isRepeated:
 }
 
 const encodeForStream = (value: unknown, format: 'json' | 'yaml'): string =>
-  format === 'json' ? JSON.stringify(value) : `---\n${stringify(value)}`
+  format === 'json' ? printableJson(JSON.stringify(value)) : `---\n${encodeOutput(value, format)}`
 
 const withoutAges = (value: unknown): string =>
   JSON.stringify(value, (field, inner) => (field === 'ageMs' ? undefined : inner))

@@ -1,7 +1,10 @@
 // Shows on stderr what a command is waiting for. A terminal gets one block of lines that is redrawn in place. A log
 // gets a line when the text changes, by default at most once a second, and the same line again after half a minute.
-import { stripVTControlCharacters } from 'node:util'
+
+import { ownCode } from '../foundation/text/own-codes.ts'
+import { printable } from '../foundation/text/printable.ts'
 import { cut, widthOf } from '../foundation/text/width.ts'
+import { writeErr } from './terminal.ts'
 
 const PLAIN_INTERVAL_MS = 1_000
 /** While a command waits for the same thing, a log gets a line this often, to show that the command is alive. */
@@ -42,9 +45,10 @@ export class ProgressDisplay {
       this.#erase()
       const columns = this.#sink.columns()
       // A line that wraps could not be erased again.
-      const lines = text
-        .split('\n')
-        .map(line => (widthOf(line) >= columns ? cut(stripVTControlCharacters(line), columns - 1) : line))
+      const lines = text.split('\n').map(line => {
+        const shown = printable(line).replaceAll('\t', ' ')
+        return widthOf(shown) >= columns ? cut(shown, columns - 1) : line.replaceAll('\t', ' ')
+      })
       this.#sink.write(`${lines.join('\n')}\n`)
       this.#shownLines = lines.length
     } else {
@@ -75,7 +79,7 @@ export class ProgressDisplay {
 
   #erase(): void {
     // Return to the first column first, because a terminal echoes Ctrl-C as `^C` and leaves the cursor behind it.
-    if (this.#shownLines > 0) this.#sink.write(`\r\u001b[${this.#shownLines}A\u001b[0J`)
+    if (this.#shownLines > 0) this.#sink.write(['1G', `${this.#shownLines}A`, '0J'].map(ownCode).join(''))
     this.#shownLines = 0
   }
 }
@@ -84,7 +88,7 @@ export function stderrProgress(live: boolean, intervalMs?: number): ProgressDisp
   return new ProgressDisplay({
     live,
     intervalMs,
-    write: text => void process.stderr.write(text),
+    write: writeErr,
     columns: () => process.stderr.columns || 80,
   })
 }

@@ -1,5 +1,7 @@
-// The output of a command. Results go to stdout, and progress and errors to stderr.
+// The output of a command. Results go to stdout, and progress and errors to stderr. All of it is written here, and
+// is made printable on the way, so no other code of the command needs to care where a text came from.
 
+import { forTerminal } from '../foundation/text/own-codes.ts'
 import { choosePaint, type Paint } from '../foundation/text/theme.ts'
 import { PLUGIN, PROGRAM } from '../sdk/program-names.ts'
 
@@ -19,10 +21,17 @@ export interface Terminal {
   readonly errorPaint: Paint
   /** Writes a result to stdout, and ends it with a newline. */
   out(text: string): void
-  /** Writes the text to stdout, unchanged. */
+  /** Writes the text to stdout, and adds no newline. */
   write(text: string): void
   err(text: string): void
 }
+
+const writeOut = (text: string): void => void process.stdout.write(forTerminal(text))
+
+/** Writes to stderr, and adds no newline, for progress and for questions. */
+export const writeErr = (text: string): void => void process.stderr.write(forTerminal(text))
+
+const asLines = (text: string): string => (text.endsWith('\n') ? text : `${text}\n`)
 
 export function processTerminal(): Terminal {
   const { stdout, stderr, env } = process
@@ -48,8 +57,8 @@ export function processTerminal(): Terminal {
     live: stderr.isTTY === true && env.TERM !== 'dumb',
     paint: choosePaint(env, stdout.isTTY === true),
     errorPaint: choosePaint(env, stderr.isTTY === true),
-    out: text => void stdout.write(text.endsWith('\n') ? text : `${text}\n`),
-    write: text => void stdout.write(text),
-    err: text => void stderr.write(text.endsWith('\n') ? text : `${text}\n`),
+    out: text => writeOut(asLines(text)),
+    write: writeOut,
+    err: text => writeErr(asLines(text)),
   }
 }

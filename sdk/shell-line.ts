@@ -10,9 +10,7 @@ const QUOTED_LINES = 5
 /** Stack frames are skipped, because they would push the error's message out of the quoted lines. */
 const stackFrame = /^\s+at \S/
 
-/** Quotes words where necessary, so that the line can be copied into a shell. */
-export const shellLine = (...words: readonly string[]): string =>
-  words.map(word => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`)).join(' ')
+export { shellLine } from '../foundation/text/command-line.ts'
 
 /** Returns the path of the named program in PATH, or undefined. */
 export const findInPath = (program: string, env: NodeJS.ProcessEnv): string | undefined =>

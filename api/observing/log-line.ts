@@ -1,5 +1,7 @@
 // A line of a node's log, in the same form on one machine, in a cluster and in the simulator. In a file it is written
 // as `TIME SOURCE TEXT`, and its time and source are called its *stamp*. The code is pure.
+
+import { withoutControls } from '../../foundation/text/printable.ts'
 import { type JsonLogLine, readJsonLogLine } from './json-log.ts'
 
 export interface LogLine {
@@ -11,7 +13,7 @@ export interface LogLine {
    * sidecar or supervisor did.
    */
   readonly source: 'client' | 'trellis'
-  /** The text has no line break and no colour codes. */
+  /** The text has no line break and no other control character but tabs. */
   readonly text: string
 }
 
@@ -19,9 +21,6 @@ export interface LogLine {
 export const MAX_LOG_LINE_CHARS = 8_192
 
 const STAMP = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z) (client|trellis) /
-/** Colour codes and moves of the cursor, and a carriage return at the end. */
-const ESCAPE = /\p{Cc}(?<![\t\r])\[[\d;?]*[A-Za-z]|\r$/gu
-const CONTROL = /[^\P{Cc}\t]/gu
 
 /** Returns what precedes the text of a line in a log file. */
 export const logStamp = (at: number, source: LogLine['source']): string => `${new Date(at).toISOString()} ${source} `
@@ -30,9 +29,8 @@ export const logStamp = (at: number, source: LogLine['source']): string => `${ne
 export const formatLog = (lines: readonly Omit<LogLine, 'node'>[]): string =>
   lines.map(({ at, source, text }) => `${logStamp(at, source)}${text}\n`).join('')
 
-/** Removes colour codes and all else that would control a terminal. */
-export const printable = (text: string): string =>
-  text.search(CONTROL) < 0 ? text : text.replace(ESCAPE, '').replace(CONTROL, ' ')
+/** Returns a text as a line of a log has it. Tabs stay, because they indent stack traces. */
+export const logText = (text: string): string => withoutControls(text).replaceAll('\n', ' ')
 
 /** Appends a note that says how many characters of the line were cut, if any were. */
 export const withCutNote = (text: string, cutChars: number): string =>
@@ -59,13 +57,13 @@ export function parseLog(file: string, node: string, own: UnstampedLines = { sou
     const written = json?.at ?? Date.parse(stamp?.[1] ?? '')
     if (!Number.isNaN(written)) at = written
     if (stamp)
-      lines.push({ at, node, source: stamp[2] as LogLine['source'], text: printable(line.slice(stamp[0].length)) })
+      lines.push({ at, node, source: stamp[2] as LogLine['source'], text: logText(line.slice(stamp[0].length)) })
     else if (line !== '')
       lines.push({
         at,
         node,
         source: json && isAboutFaults(json) ? 'trellis' : own.source,
-        text: printable(json ? jsonLogText(json) : shortened(line)),
+        text: logText(json ? jsonLogText(json) : shortened(line)),
       })
   }
   return lines.reverse()

@@ -1,6 +1,7 @@
 // Asks the questions of `init` at a terminal.
 import { createInterface } from 'node:readline/promises'
 import type { Readable, Writable } from 'node:stream'
+import { printable } from '../../foundation/text/printable.ts'
 import type { Asker, InitQuestion } from '../../sdk/init/questions.ts'
 
 /**
@@ -13,13 +14,13 @@ export const askerAt =
     // The terminal edits the line itself, and so still turns Ctrl-C into a signal.
     const reader = createInterface({ input, terminal: false, signal })
     const prompt = `[${question.guess || 'none'}] `
-    output.write(`\n${questionText(question)}\n${prompt}`)
+    output.write(printable(`\n${questionText(question)}\n${prompt}`))
     try {
       for await (const line of input.readable ? reader : []) {
         const answer = line.trim()
         const problem = answer && problemWith(question, answer)
         if (!problem) return answer || undefined
-        output.write(`Please ${problem}.\n${prompt}`)
+        output.write(printable(`Please ${problem}.\n${prompt}`))
       }
       signal.throwIfAborted()
       return undefined

@@ -3,6 +3,7 @@
 import { environmentAt } from '../../api/access.ts'
 import type { TestnetStatus } from '../../api/cluster/status.ts'
 import { isService } from '../../api/testnet/roles.ts'
+import { oneLine } from '../../foundation/text/printable.ts'
 import { defaultNode, type TestnetAccess } from '../../sdk/model/access.ts'
 import { shellLine } from '../../sdk/shell-line.ts'
 
@@ -25,8 +26,7 @@ export function accessLines(access: TestnetAccess, envCommand: string): string[]
   const width = Math.max(...rows.map(([label]) => label.length))
   return [
     `applications use ${node?.name ?? 'it'} like this; ${envCommand} prints all nodes${account ? ' and accounts' : ''}`,
-    // Text from nodes must not move the cursor.
-    ...rows.map(([label, value]) => `  ${label.padEnd(width)}  ${value}`.replace(/\p{Control}+/gu, ' ')),
+    ...rows.map(([label, value]) => oneLine(`  ${label.padEnd(width)}  ${value}`)),
   ]
 }
 

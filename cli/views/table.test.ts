@@ -1,5 +1,6 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { forTerminal } from '../../foundation/text/own-codes.ts'
 import { coloured } from '../../foundation/text/theme.ts'
 import { cut, widthOf } from '../../foundation/text/width.ts'
 import { ProgressDisplay } from '../progress.ts'
@@ -43,13 +44,13 @@ test('columns line up with wide characters; the last is cut; control characters 
     ],
     { wide: false, columns: 30 },
   )
-  expect(text.split('\n')).toEqual(['NAME  COUNT  REASON', '日本      5  a [2Jb', 'x        12  a long reason th…'])
+  expect(text.split('\n')).toEqual(['NAME  COUNT  REASON', '日本      5  ab', 'x        12  a long reason th…'])
 })
 
 test('progress redraws in place on a terminal, and limits the lines of a log', () => {
   let now = 0
   const written: string[] = []
-  const sink = { live: true, columns: () => 20, write: (text: string) => void written.push(text) }
+  const sink = { live: true, columns: () => 20, write: (text: string) => void written.push(forTerminal(text)) }
   const live = new ProgressDisplay(sink, () => now)
   live.update('one\ntwo')
   live.update('one\ntwo')
@@ -57,9 +58,9 @@ test('progress redraws in place on a terminal, and limits the lines of a log', (
   live.line('done')
   expect(written).toEqual([
     'one\ntwo\n',
-    '\r\u001b[2A\u001b[0J',
+    '\u001b[1G\u001b[2A\u001b[0J',
     'a line that is fa…\n'.replace('fa…', 'far…'),
-    '\r\u001b[1A\u001b[0J',
+    '\u001b[1G\u001b[1A\u001b[0J',
     'done\n',
   ])
 

@@ -1,4 +1,6 @@
 // Formats a text table. Each column is as wide as its content, and two blanks separate the columns.
+
+import { oneLine } from '../../foundation/text/printable.ts'
 import { cut, padEnd, padStart, widthOf } from '../../foundation/text/width.ts'
 
 export interface Column<T> {
@@ -47,6 +49,3 @@ export function formatTable<T>(
     ...cells.map((texts, at) => line(texts, rows[at])),
   ].join('\n')
 }
-
-// Text from nodes must not move the cursor.
-const oneLine = (text: string): string => text.replace(/\p{Control}+/gu, ' ')

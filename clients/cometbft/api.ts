@@ -1,11 +1,11 @@
 // Reads a CometBFT node through its JSON-RPC port.
 
 import { createHash } from 'node:crypto'
-import { stripVTControlCharacters } from 'node:util'
 import { type ClientOptions, WebSocket } from 'ws'
 import { IDENTITIES_FILE } from '../../api/client/identities.ts'
 import type { ValidatorSet } from '../../api/observing/observation.ts'
 import { pause } from '../../foundation/async/pause.ts'
+import { withoutControls } from '../../foundation/text/printable.ts'
 import { type ApiTarget, apiTargetOf, readCredentials, targetBelow } from '../observer/api-target.ts'
 import type { ChainApi, ChainApiParts, ClientBlock } from '../observer/chain-api.ts'
 import { validatorName } from '../observer/consensus-watch.ts'
@@ -298,7 +298,7 @@ function failureIn(line: string): string | undefined {
   const isConsensusFailure = GIVEN_UP.test(line)
   if (!isConsensusFailure && !STATE_SYNC_GIVEN_UP.test(line)) return undefined
   const what = isConsensusFailure ? 'consensus failure' : 'state sync failed'
-  const [, quoted, word] = /\berr"?[=:](?:"((?:[^"\\]|\\.)*)|(\S+))/.exec(stripVTControlCharacters(line)) ?? []
+  const [, quoted, word] = /\berr"?[=:](?:"((?:[^"\\]|\\.)*)|(\S+))/.exec(withoutControls(line)) ?? []
   return `${what}: ${quoted ?? word ?? 'see its log'}`
 }
 

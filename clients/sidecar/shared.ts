@@ -5,7 +5,7 @@ import { fstatSync, openSync, readFileSync, writeSync } from 'node:fs'
 import type { Server } from 'node:net'
 import { setFlagsFromString } from 'node:v8'
 import type { ActionOptions, NodeAction } from '../../api/control/node-action.ts'
-import { logStamp, printable } from '../../api/observing/log-line.ts'
+import { logStamp, logText } from '../../api/observing/log-line.ts'
 import { exitLine, type ProcessExit } from '../../api/observing/node-exit.ts'
 import { MAX_CONNECTIONS } from '../../foundation/net/http-listener.ts'
 import { required } from '../../foundation/required.ts'
@@ -107,7 +107,7 @@ function superviseNode(node: SharedNode, parent: RpcConnection<SharedReports>, i
     onStatus,
     onExits: (exits, at, askedBy) => {
       const line = exitLine(name, required(exits[0], 'the first exit of node', name), askedBy)
-      write(`${logStamp(at, 'trellis')}${printable(line)}\n`)
+      write(`${logStamp(at, 'trellis')}${logText(line)}\n`)
       parent.notify('exits', name, exits)
     },
   })

@@ -2,6 +2,7 @@
 
 import { alarmPatterns, GO_FATAL_ERROR, headlineOf, LOG_ENTRY } from '../text/alarm-patterns.ts'
 import { isErrorLevel, readLogMessage } from '../text/log-message.ts'
+import { withoutControls } from '../text/printable.ts'
 import { abridged } from '../text/truncated.ts'
 
 /** The quotation from a program's output is cut to this length. */
@@ -11,7 +12,6 @@ const MAX_LINES_AFTER_ERROR = 60
 /** A healthy client logs errors too, so an error in its log counts only within this many lines of the end. */
 const MAX_SHUTDOWN_LINES = 10
 
-const COLOUR = /\p{Cc}\[[\d;]*m/gu
 /**
  * These reports have their reason in the first line, above the stack. Within a log entry they do not count: that panic
  * was recovered.
@@ -39,7 +39,7 @@ export function withoutUsage(lines: readonly string[]): readonly string[] {
  * output: a panic or the report of a sanitizer, or else its last error, or else its last line.
  */
 export function endText(code: number | null, signal: string | null, output: string): string {
-  const written = output.replaceAll(COLOUR, '')
+  const written = withoutControls(output)
   const how = signal ? `was ended by ${signal}` : `ended with exit code ${code}`
   const lines = withoutUsage(written.split('\n')).filter(line => !TRACE.test(line))
   const reportAt = lines.findIndex(line => !LOG_ENTRY.test(line) && FATAL_REPORTS.some(report => report.test(line)))

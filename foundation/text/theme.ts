@@ -1,5 +1,6 @@
 // Colours and glyphs. Every colour comes with a glyph or a word, and good and bad are blue and orange, not green and
 // red, so that nothing depends on colour vision.
+import { ownCode } from './own-codes.ts'
 
 export type Style = 'good' | 'bad' | 'warn' | 'dim' | 'strong' | 'accent' | 'chosen'
 
@@ -19,7 +20,7 @@ export const glyphs = { good: '●', bad: '✗', warn: '▲', idle: '○', pause
 export type Paint = (tone: Style, text: string) => string
 
 export const plain: Paint = (_tone, text) => text
-export const coloured: Paint = (tone, text) => `\u001b[${codes[tone]}m${text}\u001b[0m`
+export const coloured: Paint = (tone, text) => ownCode(`${codes[tone]}m`) + text + ownCode('0m')
 
 /**
  * Returns `coloured` on a terminal or if FORCE_COLOR is set, and otherwise `plain`. NO_COLOR (no-color.org) and

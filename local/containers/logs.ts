@@ -2,7 +2,7 @@
 import { appendFileSync } from 'node:fs'
 import { PassThrough } from 'node:stream'
 import { finished } from 'node:stream/promises'
-import { stripVTControlCharacters } from 'node:util'
+import { withoutControls } from '../../foundation/text/printable.ts'
 import { OutputLines } from '../../runtime/supervisor/output-lines.ts'
 import { appendToLog } from '../state/log-file.ts'
 import { type Engine, engineMessage } from './engine.ts'
@@ -60,6 +60,6 @@ export async function copyContainerLog(
 export async function lastPrintedLines({ docker }: Engine, id: string, count: number): Promise<string[]> {
   const log = await docker.getContainer(id).logs({ stdout: true, stderr: true, tail: count })
   // The engine begins each line with a header of eight bytes.
-  const text = stripVTControlCharacters(`${log}`.replace(/.\0\0\0..../gs, ''))
+  const text = withoutControls(`${log}`.replace(/.\0\0\0..../gs, ''))
   return text.split('\n').filter(Boolean)
 }

@@ -11,7 +11,7 @@ import {
   statSync,
   truncateSync,
 } from 'node:fs'
-import { asWritten, logStamp, printable } from '../../api/observing/log-line.ts'
+import { asWritten, logStamp, logText } from '../../api/observing/log-line.ts'
 
 /** The file is truncated beyond this size. One older copy is kept, so a node's logs take about twice this. */
 const MAX_LOG_BYTES = 16 * 1024 * 1024
@@ -46,7 +46,7 @@ export function boundLog(path: string, maxBytes: number = MAX_LOG_BYTES): boolea
 export function appendToLog(path: string, at: number, text: string): void {
   const last = readAt(path, Math.max(0, sizeOf(path) - 1), 1).toString()
   try {
-    appendFileSync(path, `${last === '' || last === '\n' ? '' : '\n'}${logStamp(at, 'trellis')}${printable(text)}\n`, {
+    appendFileSync(path, `${last === '' || last === '\n' ? '' : '\n'}${logStamp(at, 'trellis')}${logText(text)}\n`, {
       mode: 0o600,
     })
   } catch {

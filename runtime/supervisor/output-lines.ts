@@ -1,6 +1,6 @@
 // Splits one output of a client's process into lines, and writes each to the node's log with the time of its arrival.
 
-import { logStamp, MAX_LOG_LINE_CHARS, printable, withCutNote } from '../../api/observing/log-line.ts'
+import { logStamp, logText, MAX_LOG_LINE_CHARS, withCutNote } from '../../api/observing/log-line.ts'
 import { required } from '../../foundation/required.ts'
 
 /** An unfinished line is logged after this time, because its end may never come. The rest follows as another line. */
@@ -42,7 +42,7 @@ export class OutputLines {
         logged > 0 && logged === text.length + cut ? [] : withCutNote(text.slice(logged), cut),
       ),
     )
-    for (const { text } of ended) this.#parts.onLine(printable(text))
+    for (const { text } of ended) this.#parts.onLine(logText(text))
   }
 
   /** Ends the last line. */

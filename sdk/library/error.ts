@@ -1,3 +1,5 @@
+import { printable } from '../../foundation/text/printable.ts'
+
 /**
  * The cases of a `TrellisError`:
  * - `invalid-input`: a file, an object or an option breaks a rule.
@@ -25,7 +27,7 @@ export class TrellisError extends Error {
   readonly code: ErrorCode
 
   constructor(code: ErrorCode, message: string) {
-    super(message)
+    super(printable(message))
     this.code = code
   }
 }

@@ -6,8 +6,10 @@ import { once } from 'node:events'
 import { appendFileSync, cpSync, existsSync, globSync, mkdtempSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { markdownText } from '../../chaos/report/formats/comparison-markdown.ts'
 import { exitCode } from '../../cli/exit-codes.ts'
 import { required } from '../../foundation/required.ts'
+import { printable } from '../../foundation/text/printable.ts'
 import { findObstacle } from '../../local/network/support.ts'
 import {
   ACTION_JUNIT_FILE,
@@ -17,6 +19,7 @@ import {
   describeActionReport,
   formatActionOutputs,
   formatActionSummary,
+  formatActionWarning,
 } from './step.ts'
 
 /** Only this much of the end of the command's stderr is kept, to explain a run that ended without a result. */
@@ -42,7 +45,7 @@ async function runTrellis(args: readonly string[]): Promise<{ code: number; stde
 }
 
 function refuse(problem: string): { code: number; stderr: string } {
-  console.error(`✗ ${problem}`)
+  console.error(printable(`✗ ${problem}`))
   return { code: exitCode.usage, stderr: problem }
 }
 
@@ -67,8 +70,8 @@ appendFileSync(summaryFile, formatActionSummary(outcome, subject))
 const obstacle = await findObstacle()
 if (obstacle) {
   const loss = `On this runner, clients outside containers get TCP relays instead of real packets and UDP, because ${obstacle.reason}; ${obstacle.fix}.`
-  console.log(`::warning::${loss}`)
-  appendFileSync(summaryFile, `\n${loss}\n`)
+  console.log(formatActionWarning(loss))
+  appendFileSync(summaryFile, `\n${markdownText(loss)}\n`)
 }
 const outputFile = required(env.GITHUB_OUTPUT, 'the variable GITHUB_OUTPUT')
 appendFileSync(outputFile, formatActionOutputs({ result, sentence, folder, junit }))

@@ -6,6 +6,7 @@ import type { Result, SuiteResult, Verdict } from '../../api/results/verdict.ts'
 import { tallyText } from '../../chaos/report/comparison.ts'
 import { comparisonMarkdown, markdownText } from '../../chaos/report/formats/comparison-markdown.ts'
 import { resultWords } from '../../chaos/report/outcome.ts'
+import { oneLine, printable } from '../../foundation/text/printable.ts'
 
 export const ACTION_RESULT_FILE = 'result.json'
 export const ACTION_JUNIT_FILE = 'junit.xml'
@@ -81,8 +82,12 @@ export function formatActionSummary({ result, sentence, details, markdown }: Act
   return `### Trellis: ${markdownText(subject)}\n\n**${title}:** ${markdownText(sentence)}\n\n${items.join('')}\n`
 }
 
-/** Returns the lines for the file of the step's outputs. */
+/** Returns the lines for the file of the step's outputs. A later step may print them, so they are printable too. */
 export const formatActionOutputs = (outputs: Readonly<Record<string, string>>): string =>
   Object.entries(outputs)
-    .map(([name, value]) => `${name}=${value.replace(/[\r\n]+/g, ' ')}\n`)
+    .map(([name, value]) => `${name}=${printable(oneLine(value))}\n`)
     .join('')
+
+/** Returns the line that shows a warning on the page of the run. The runner decodes `%0A` and the like in it. */
+export const formatActionWarning = (text: string): string =>
+  `::warning::${printable(oneLine(text)).replaceAll('%', '%25')}`

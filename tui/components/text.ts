@@ -4,6 +4,7 @@
 import { stripVTControlCharacters } from 'node:util'
 import { Box, Text, type TextProps, Transform } from 'ink'
 import { Children, createContext, createElement as h, type ReactNode, use } from 'react'
+import { oneLine } from '../../foundation/text/printable.ts'
 import type { Style } from '../../foundation/text/theme.ts'
 import { toneProps } from '../theme.ts'
 
@@ -12,10 +13,9 @@ export const ForcedTone = createContext<Style | undefined>(undefined)
 
 /** Ink measures a text as a whole before it truncates it, which takes too long for a log line of a megabyte. */
 const MAX_TEXT_CHARS = 4_096
-const CONTROL_CHARACTERS = /[\p{Control}\u2028\u2029]+/gu
 
 const sanitize = (child: ReactNode): ReactNode =>
-  typeof child === 'string' ? child.slice(0, MAX_TEXT_CHARS).replace(CONTROL_CHARACTERS, ' ') : child
+  typeof child === 'string' ? oneLine(child.slice(0, MAX_TEXT_CHARS)) : child
 
 interface ToneProps {
   readonly tone?: Style | undefined

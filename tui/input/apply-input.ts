@@ -1,4 +1,6 @@
 // Applies typed and pasted input to the state of the dashboard. This file is pure.
+
+import { oneLine } from '../../foundation/text/printable.ts'
 import { press } from '../model/press.ts'
 import { withPromptText } from '../model/prompt.ts'
 import type { DashboardState, KeyEffect } from '../model/state.ts'
@@ -45,5 +47,5 @@ function applyPaste(state: DashboardState, text: string): DashboardState {
   if (prompt?.kind === 'confirm') return state
   if (!prompt) return state.notice === PASTE_IGNORED ? state : { ...state, notice: PASTE_IGNORED }
   const [firstLine = ''] = text.trimStart().split(/[\r\n]/, 1)
-  return withPromptText(state, prompt, prompt.text + firstLine.replaceAll(/\p{Cc}+/gu, ' ').trimEnd())
+  return withPromptText(state, prompt, prompt.text + oneLine(firstLine).trimEnd())
 }

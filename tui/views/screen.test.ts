@@ -1,6 +1,7 @@
 import * as fc from 'fast-check'
 import { createElement } from 'react'
 import { describe, expect, test } from 'vitest'
+import { forTerminal } from '../../foundation/text/own-codes.ts'
 import { coloured, type Style } from '../../foundation/text/theme.ts'
 import { widthOf } from '../../foundation/text/width.ts'
 import { createFeed, type FeedScope } from '../../sdk/watch/feed.ts'
@@ -223,10 +224,10 @@ describe('hostile text', () => {
     return update(keys(watching(picture([names(1)])), 'l'), { kind: 'detail', detail })
   }
   test.each([
-    ['\u001b[2Jred', '  [2Jred'],
-    ['\u001b[31mred', '  [31mred'],
-    ['\u001b]8;;http://a\u0007link', '  ]8;;http://a link'],
-    ['\u009b2J', '  2J'],
+    ['\u001b[2Jred', ' red'],
+    ['\u001b[31mred', ' red'],
+    ['\u001b]8;;http://a\u0007link', ' link'],
+    ['a\u009b2Jb\u202ec', ' ab c'],
     ['a\nb\tc', ' a b c'],
     ['東京'.repeat(20), ` ${'東京'.repeat(14)}東…`],
     ['x'.repeat(1_000_000), ` ${'x'.repeat(58)}…`],
@@ -238,7 +239,7 @@ describe('hostile text', () => {
     const state = watching(picture([[name]], [{ ...experiment, name, message: name }]))
     for (const pressed of [[], ['enter'], ['d'], ['x'], ['ctrl-d']]) {
       const text = colouredLines(keys(state, ...pressed)).join('\n')
-      expect(text).toContain('a ]0;title [41m b')
+      expect(text).toContain('a b')
       expect(text).not.toContain('\u001b]')
       expect(text).not.toContain('\u001b[41m')
     }
@@ -328,6 +329,6 @@ describe('several testnets', () => {
 })
 
 test.each(Object.keys(toneProps) as Style[])('the tone %s has the colour that the other commands use', tone => {
-  const [opening] = coloured(tone, 'text').split('text')
+  const [opening] = forTerminal(coloured(tone, 'text')).split('text')
   expect(ink.renderToString(createElement(ink.Text, toneProps[tone], 'text'))).toContain(`${opening}text`)
 })

@@ -3,8 +3,8 @@
 
 import { LEFT, RIGHT, scale, WIDTH } from '../../chaos/report/charts/scale.ts'
 import { groupOfKind, layOutRow, type TimelineData, type TimelineRow } from '../../chaos/report/html/timeline/rows.ts'
-import { printableInHtml } from '../../chaos/report/printable.ts'
 import { required } from '../../foundation/required.ts'
+import { withoutControls } from '../../foundation/text/printable.ts'
 
 /**
  * This many rows are drawn on each side of the centre. They are drawn again when the reader has scrolled through half
@@ -84,7 +84,7 @@ function createRow(row: TimelineRow): HTMLElement {
   const spans = cells.map(({ text, className = '', mark }) => {
     const span = Object.assign(document.createElement('span'), { className })
     if (mark) span.append(Object.assign(document.createElement('mark'), { textContent: mark }), ' ')
-    span.append(printableInHtml(text))
+    span.append(withoutControls(text))
     return span
   })
   const element = Object.assign(document.createElement('div'), { className })

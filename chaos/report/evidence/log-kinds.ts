@@ -1,7 +1,6 @@
 // Joins the lines of a stack trace into one entry, and finds the kinds of lines that only appear once the faults have
 // begun. foundation/text/log-message.ts decides which lines are of one kind. This file is pure.
 
-import { stripVTControlCharacters } from 'node:util'
 import type { LogLine } from '../../../api/observing/log-line.ts'
 import { required } from '../../../foundation/required.ts'
 import {
@@ -12,6 +11,7 @@ import {
   type Severity,
   severities,
 } from '../../../foundation/text/log-message.ts'
+import { withoutControls } from '../../../foundation/text/printable.ts'
 
 /** A line with those that continue it. Its `text` has them all. */
 export interface LogEntry extends LogLine, Pick<LogMessage, 'level' | 'kind'> {
@@ -50,7 +50,7 @@ export function logEntriesOf(lines: readonly LogLine[]): LogEntry[] {
   const lastIndexOf = new Map<string, number>()
   const read = cachingLogReader()
   for (const { at, node, source, text: raw } of lines) {
-    const text = raw.includes('\u001b') ? stripVTControlCharacters(raw) : raw
+    const text = withoutControls(raw)
     const [name = ''] = PROCESS_NAME.exec(text) ?? []
     const writer = `${source} ${node} ${name}`
     const line = text.slice(name.length)

@@ -1,6 +1,7 @@
 // The runs of a suite as Markdown, for the summary of a CI job or a comment on a pull request.
 
 import type { SuiteResult } from '../../../api/results/verdict.ts'
+import { printable } from '../../../foundation/text/printable.ts'
 import { COMPARISON_NOTE, comparisonTable, fidelityNote, reasonsOf, tallyText, UNFIT_TITLE } from '../comparison.ts'
 import { resultWords } from '../outcome.ts'
 
@@ -10,7 +11,10 @@ const MAX_ROWS = 200
 /**
  * Escapes a text for Markdown. A sentence may quote what a client has logged, which must not become a link or an image.
  */
-export const markdownText = (text: string): string => text.replace(/\s+/g, ' ').replace(/[\\`*_[\]<>&|~$#]/g, '\\$&')
+export const markdownText = (text: string): string =>
+  printable(text)
+    .replace(/\s+/g, ' ')
+    .replace(/[\\`*_[\]<>&|~$#]/g, '\\$&')
 
 const row = (cells: readonly string[]): string => `| ${cells.map(markdownText).join(' | ')} |`
 

@@ -2,11 +2,12 @@
 
 import type { SearchReport } from '../../../api/results/search.ts'
 import type { SuiteResult, Verdict } from '../../../api/results/verdict.ts'
+import { printableJson } from '../../../foundation/text/printable.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { withSharedLists } from '../../journal/shared-lists.ts'
 
 export const verdictJson = (verdict: Verdict | SuiteResult | SearchReport): string =>
-  `${JSON.stringify(verdict, null, 2)}\n`
+  `${printableJson(JSON.stringify(verdict, null, 2))}\n`
 
 /** Returns the text that `parseRunRecord` reads back. */
 export const runJson = (record: RunRecord): string => `${JSON.stringify(withSharedLists(record))}\n`

@@ -4,6 +4,7 @@
 import type { SearchReport } from '../../../api/results/search.ts'
 import type { ComparedRun, Finding, SuiteResult, Verdict } from '../../../api/results/verdict.ts'
 import { required } from '../../../foundation/required.ts'
+import { escapeUnprintable } from '../../../foundation/text/printable.ts'
 import { clockText, sentenceOf } from '../../history/wording.ts'
 import { failedFindings } from '../../verdict/judge.ts'
 import { knownSentence } from '../../verdict/known-bugs.ts'
@@ -186,5 +187,8 @@ const entityOf = (character: string): string => required(entities[character], 't
 const validInXml = (text: string): string =>
   text.replace(/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '?')
 
-const escaped = (text: string): string => validInXml(text).replace(/[&<>]/g, entityOf)
-const quoted = (text: string): string => `"${validInXml(text).replace(/[&<>"\n]/g, entityOf)}"`
+const referenceTo = (character: string): string => `&#${character.charCodeAt(0)};`
+
+const escaped = (text: string, special = /[&<>]/g): string =>
+  escapeUnprintable(validInXml(text).replace(special, entityOf), referenceTo)
+const quoted = (text: string): string => `"${escaped(text, /[&<>"\n]/g)}"`

@@ -8,8 +8,8 @@ import { createHash } from 'node:crypto'
 import { type ComponentChildren, h } from 'preact'
 import { renderToString } from 'preact-render-to-string'
 import type { Verdict } from '../../../api/results/verdict.ts'
+import { withoutControls } from '../../../foundation/text/printable.ts'
 import { resultText } from '../outcome.ts'
-import { printableInHtml } from '../printable.ts'
 import { onOwnLines } from './sections/elements.ts'
 import { STYLE } from './style.ts'
 import { TIMELINE_SCRIPT } from './timeline/script.ts'
@@ -34,7 +34,7 @@ export function htmlDocument(
     h('style', rawContent(STYLE)),
   ]
   const page = h('html', { lang: 'en' }, h('head', null, onOwnLines(head)), h('body', null, onOwnLines(body)))
-  return `<!doctype html>\n${printableInHtml(renderToString(page))}\n`
+  return `<!doctype html>\n${withoutControls(renderToString(page))}\n`
 }
 
 /** Embeds the script that draws and filters the timeline. It runs as soon as the browser has read it. */

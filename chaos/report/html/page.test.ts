@@ -109,7 +109,7 @@ test('escapes all text from the record, so that it cannot add elements, attribut
   const html = verdictHtml(run, judge(run), [{ ...line(times.injected + 1, nasty), node: nasty }])
   for (const part of ['<script>alert', '<!--', '<img', '\u0000']) expect(html).not.toContain(part)
   expect(html.match(/<\/script>/g)).toHaveLength(3)
-  expect(dataOf(html).rows.find(([, , kind]) => kind === 'log')![5]).toBe(nasty)
+  expect(dataOf(html).rows.find(([, , kind]) => kind === 'log')![5]).toBe(nasty.replace('\u0000', ' '))
   expect(html.match(/<h1>/g)).toHaveLength(1)
   expect(html).toContain('&lt;script>')
 })

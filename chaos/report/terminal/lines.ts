@@ -1,6 +1,7 @@
 // What all reports for a terminal share: colours, the width of a line, the line with the result, and tables.
 
 import type { Result } from '../../../api/results/verdict.ts'
+import { coloured, type Style } from '../../../foundation/text/theme.ts'
 import { wrap } from '../../../foundation/text/width.ts'
 import { resultWords } from '../outcome.ts'
 
@@ -14,9 +15,7 @@ export interface LineOptions {
 export type ResultTone = 'good' | 'bad' | 'open'
 export const resultTones: Readonly<Record<Result, ResultTone>> = { passed: 'good', failed: 'bad', inconclusive: 'open' }
 
-// For colour-blind readers, the colours are blue and orange rather than green and red. They always come with a symbol
-// and a word.
-const codes: Readonly<Record<ResultTone, string>> = { good: '\u001b[34m', bad: '\u001b[38;5;208m', open: '\u001b[2m' }
+const styles: Readonly<Record<ResultTone, Style>> = { good: 'good', bad: 'bad', open: 'dim' }
 
 const MIN_WIDTH = 60
 const DEFAULT_WIDTH = 120
@@ -27,7 +26,7 @@ export function lineStyleOf({ color, width = DEFAULT_WIDTH }: LineOptions): {
   readonly columns: number
 } {
   return {
-    paint: (tone, text) => (color ? `${codes[tone]}${text}\u001b[0m` : text),
+    paint: (tone, text) => (color ? coloured(styles[tone], text) : text),
     columns: Math.max(MIN_WIDTH, width),
   }
 }

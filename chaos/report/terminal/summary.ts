@@ -1,12 +1,12 @@
 // The verdict on one screen: the sentence on what happened, the lines that prove it, and where the results are.
 
-import { stripVTControlCharacters } from 'node:util'
 import type { LogLine } from '../../../api/observing/log-line.ts'
 import type { ThreadDump } from '../../../api/observing/thread-dump.ts'
 import type { Doubt, Finding, Verdict } from '../../../api/results/verdict.ts'
 import { required } from '../../../foundation/required.ts'
 import { plural } from '../../../foundation/text/format.ts'
 import { listed } from '../../../foundation/text/listed.ts'
+import { withoutControls } from '../../../foundation/text/printable.ts'
 import { cut, wrap } from '../../../foundation/text/width.ts'
 import { clockText, sentenceOf } from '../../history/wording.ts'
 import type { RunRecord } from '../../journal/record.ts'
@@ -154,17 +154,14 @@ export function summaryLines(verdict: Verdict, options: SummaryOptions): string[
 const labelled = (label: string, lines: readonly string[]): string[] =>
   lines.map((line, index) => (index === 0 ? label : '').padEnd(LABEL_COLUMNS) + line)
 
-/** Removes line breaks and escape codes, which texts from clients and commands may have. */
-const oneLine = (text: string): string =>
-  stripVTControlCharacters(text)
-    .replace(/[\s\p{Cc}]+/gu, ' ')
-    .trim()
+/** Returns the words of a text, with one space between them. */
+const wordsOf = (text: string): string => withoutControls(text).replace(/\s+/g, ' ').trim()
 
 /** Wraps the texts into at most `most` lines. An ellipsis shows where something is left out. */
 function fitted(texts: readonly string[], columns: number, most: number): string[] {
   // A word that is longer than a line, such as a hash, gets spaces at which it can be wrapped.
   const longWord = new RegExp(`\\S{${columns}}(?=\\S)`, 'gu')
-  const lines = texts.flatMap(text => wrap(oneLine(text).replace(longWord, '$& '), columns)).filter(Boolean)
+  const lines = texts.flatMap(text => wrap(wordsOf(text).replace(longWord, '$& '), columns)).filter(Boolean)
   const kept = lines.slice(0, Math.max(0, most))
   return kept.map((line, index) => cut(index === most - 1 && lines.length > most ? `${line} …` : line, columns))
 }
@@ -210,7 +207,7 @@ function blindSpotTexts({ result, blindSpots = [] }: Verdict, columns: number): 
 }
 
 const knownTexts = ({ known = [] }: Verdict, columns: number): string[] =>
-  known.flatMap(({ evidence, issue }) => [cut(oneLine(`! ${evidence[0]}`), columns), issue])
+  known.flatMap(({ evidence, issue }) => [cut(wordsOf(`! ${evidence[0]}`), columns), issue])
 
 const remarksOf = ({ remarks, reason }: Verdict): string[] =>
   remarks.map(({ text }) => text).filter(text => !reason.includes(text))
@@ -234,14 +231,14 @@ function causeRows(verdict: Verdict, lead: Finding | undefined, columns: number)
   // The row "Also" lists the further findings with the same outcome, without the one that the reason already quotes.
   const others = (result === 'failed' ? failedFindings(verdict) : findings.filter(({ passed }) => passed === null))
     .filter(finding => !`${reason};`.startsWith(`${sentenceOf(finding)};`) && !(verdict.soak && finding === lead))
-    .map(finding => cut(oneLine(sentenceOf(finding)), columns))
+    .map(finding => cut(wordsOf(sentenceOf(finding)), columns))
   const last = output?.split('\n').slice(-LAST_LINES) ?? []
   return [
     ['Nodes', [listed(nodes, 3)], 1],
     ['When', at === undefined ? [] : [clockText(at)], 1],
     ['Evidence', evidence.filter(line => !reason.endsWith(`; ${line}`)), output ? 2 : 4],
     ['Operations', proofLines(lead, 4), 4],
-    ['Output', last.map(line => cut(oneLine(line), columns)), LAST_LINES],
+    ['Output', last.map(line => cut(wordsOf(line), columns)), LAST_LINES],
     ['Limit', lead.group === 'validity' || lead.cause === 'untested' ? [] : [limit], 2],
     ['Also', others.length > 3 ? [...others.slice(0, 2), `and ${others.length - 2} more`] : others, 3],
     toDo,

@@ -1,8 +1,8 @@
 // The verdict as lines for a terminal: its summary, and on request before that all findings, the remarks and
 // the figures.
 
-import { stripVTControlCharacters } from 'node:util'
 import type { Finding, Verdict } from '../../../api/results/verdict.ts'
+import { printable } from '../../../foundation/text/printable.ts'
 import { wrap } from '../../../foundation/text/width.ts'
 import { clockText } from '../../history/wording.ts'
 import { coverageTables } from '../coverage-text.ts'
@@ -41,7 +41,9 @@ const tones: Readonly<Record<FindingOutcome, ResultTone>> = { passed: 'good', fa
 /** Returns the text that the command prints for a verdict. It ends with a newline. */
 export function verdictText(verdict: Verdict, { verbose = false, ...options }: TextOptions): string {
   const lines = [...(verbose ? [...allLines(verdict, options), ''] : []), ...summaryLines(verdict, options)]
-  return `${lines.map(line => line.trimEnd()).join('\n')}\n`
+  const text = `${lines.map(line => line.trimEnd()).join('\n')}\n`
+  // A text with colours goes to the terminal, which makes it printable and keeps them.
+  return options.color ? text : printable(text)
 }
 
 /** Returns the whole verdict: each finding with its evidence, the remarks, the coverage and the figures. */
@@ -70,7 +72,7 @@ function allLines(verdict: Verdict, options: LineOptions): string[] {
     ...groupedFindings(verdict).flatMap(({ title, findings }) => [title, ...findings.flatMap(findingLines)]),
     ...(remarks.length > 0 ? [REMARKS_TITLE, ...remarks] : []),
     ...exercisedSummary(verdict),
-    ...unexercisedTexts(verdict).flatMap(text => wrap(`- ${stripVTControlCharacters(text)}`, columns, '  ')),
+    ...unexercisedTexts(verdict).flatMap(text => wrap(`- ${text}`, columns, '  ')),
     ...coverageTables(verdict.coverage, SHOWN_PACKAGES).flatMap(rows => ['', ...aligned(rows)]),
     '',
     ...[...targetTexts(verdict), ...(verdict.processes ?? [])].flatMap(text => wrap(text, columns)),

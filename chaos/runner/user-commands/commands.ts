@@ -1,13 +1,13 @@
 // Runs the user's own commands during a run. A *step* is a command among the faults (the fault `run`). The checks in
 // user-checks.ts use `tryCommand` for each of their tries.
 
-import { stripVTControlCharacters } from 'node:util'
 import { type CommandRun, MAX_OUTPUT_CHARS, type UserCommand } from '../../../api/experiment/commands.ts'
 import type { CheckTry } from '../../../api/experiment/user-checks.ts'
 import { isProducer } from '../../../api/testnet/roles.ts'
 import { required } from '../../../foundation/required.ts'
 import { Redactor } from '../../../foundation/secrets/redaction.ts'
 import { span } from '../../../foundation/text/format.ts'
+import { withoutControls } from '../../../foundation/text/printable.ts'
 import { commandsOf } from '../../experiment/resolve.ts'
 import { traitsOf } from '../../faults/table.ts'
 import type { FaultWindow } from '../../journal/record.ts'
@@ -111,15 +111,10 @@ export function outputRoom(experiment: Experiment): number {
 
 /** Returns the end of a command's output as a record may contain it. */
 export function recordedText({ secrets }: Pick<Commands, 'secrets'>, output: string, maxChars: number): string {
-  return lastChars(new Redactor(secrets).text(printable(output)), maxChars)
+  // A progress bar separates its states with carriage returns.
+  const lines = withoutControls(output.replace(/\r\n?/g, '\n')).trimEnd()
+  return lastChars(new Redactor(secrets).text(lines), maxChars)
 }
-
-/** Removes what would control the terminal that shows a report. */
-const printable = (output: string): string =>
-  stripVTControlCharacters(output)
-    .replace(/\r\n?/g, '\n')
-    .replace(/[^\P{Cc}\n\t]/gu, '')
-    .trimEnd()
 
 const lastChars = (text: string, most: number): string =>
   text.length <= most ? text : `…${text.slice(1 - most).toWellFormed()}`
