@@ -173,10 +173,10 @@ const cases: Case[] = [
     says: /there is no testnet net on this machine.*; start one with/,
   },
   {
-    name: 'run of an older release',
-    files: { 'r.json': '{"version":1}' },
+    name: 'run of a newer release',
+    files: { 'r.json': '{"version":99,"writtenBy":{"release":"9.0.0"}}' },
     args: ['chaos', 'judge', 'r.json'],
-    says: /r\.json: the record has version 1.*the release of Trellis that recorded it/s,
+    says: /r\.json was written by a newer Trellis \(release 9\.0\.0\).*; upgrade Trellis/s,
   },
   {
     name: 'run that is not one',

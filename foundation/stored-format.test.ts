@@ -40,3 +40,12 @@ test.each([undefined, null, 'text', { release: '\u001b[2J', build: 7 }])('names 
 test.each([[undefined], [null], ['text'], [[1]]])('leaves %j to the schema of the caller', stored => {
   expect(notes.open(stored)).toBe(stored)
 })
+
+test('keeps the writer of upgraded data where the header is a part of it', () => {
+  const writtenBy = { release: '0.1.0' }
+  expect(notes.openWithHeader({ writtenBy, text: 'a\nb' })).toEqual({ version: 10, writtenBy, ...today })
+})
+
+test('says so if data does not have the form of its version', () => {
+  expect(() => notes.open({ version: 4, text: 3 })).toThrow('it does not have the form of a note of version 4')
+})

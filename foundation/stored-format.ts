@@ -74,13 +74,28 @@ export class StoredFormat {
   /**
    * Returns stored data in today's form, without its header. The caller then checks it with today's schema, which
    * also refuses a value that is no object. The argument may be changed.
-   * @throws NewerFormatError
+   * @throws NewerFormatError, or an Error if the data is so damaged that a step fails
    */
   open(stored: unknown, where?: string): unknown {
     if (!isObject(stored)) return stored
     const from = this.versionOf(stored, where)
     const { version: _version, writtenBy: _writtenBy, ...data } = stored
-    return this.upgrade(data, from)
+    try {
+      return this.upgrade(data, from)
+    } catch (cause) {
+      throw new Error(`it does not have the form of a ${this.name} of version ${from}`, { cause })
+    }
+  }
+
+  /**
+   * Works like `open`, for data whose type includes the header. The result has the current version, and still names the
+   * build that wrote the data.
+   * @throws NewerFormatError
+   */
+  openWithHeader(stored: unknown, where?: string): unknown {
+    if (!isObject(stored)) return stored
+    const writer = stored.writtenBy !== undefined && { writtenBy: stored.writtenBy }
+    return { version: this.version, ...writer, ...(this.open(stored, where) as StoredData) }
   }
 
   /** Applies the steps after the version `from`. This is for a part of some data whose header is elsewhere. */

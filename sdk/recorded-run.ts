@@ -6,10 +6,11 @@ import { join, parse } from 'node:path'
 import { StringDecoder } from 'node:string_decoder'
 import { faultTypeOf } from '../chaos/faults/table.ts'
 import { isJournal, JournalReader } from '../chaos/journal/lines.ts'
-import { RecordVersionError, type RunRecord } from '../chaos/journal/record.ts'
+import type { RunRecord } from '../chaos/journal/record.ts'
 import { parseRunRecord } from '../chaos/journal/record-file.ts'
 import { recordTexts } from '../chaos/journal/record-pieces.ts'
 import { runJson } from '../chaos/report/formats/json.ts'
+import { NewerFormatError } from '../foundation/stored-format.ts'
 import { UsageError } from './errors.ts'
 
 const PIECE_BYTES = 4 * 1_024 ** 2
@@ -33,20 +34,17 @@ export function parseRun(pieces: Iterable<string>, source: string): RunRecord {
     let document = ''
     let journal: JournalReader | undefined
     for (const text of pieces) {
-      if (document === '' && isJournal(text)) journal ??= new JournalReader()
+      if (document === '' && isJournal(text)) journal ??= new JournalReader({ where: source })
       if (journal) journal.feed(text)
       else document += text
     }
-    const record = journal?.finish() ?? parseRunRecord(document)
+    const record = journal?.finish() ?? parseRunRecord(document, source)
     // The journal's reader does not know the kinds of fault, so an unknown kind is refused here.
     for (const { action } of record.experiment.faults) faultTypeOf(action)
     return record
   } catch (error) {
-    if (error instanceof UsageError) throw error
-    const fix =
-      error instanceof RecordVersionError
-        ? error.fix
-        : 'name the journal of a run, or a file that `trellis chaos run --record` wrote'
+    if (error instanceof UsageError || error instanceof NewerFormatError) throw error
+    const fix = 'name the journal of a run, or a file that `trellis chaos run --record` wrote'
     throw new UsageError(`${source}: ${(error as Error).message}`, fix, 'invalid-input')
   }
 }

@@ -54,9 +54,13 @@ export async function runInWorld(world: World, job: SimulationJob, write: (text:
     unwritten += line
   })
   const append = (entry: JournalEntry): void => {
-    lines.append(entry.kind === 'run' ? { ...entry, record: { ...entry.record, injector: 'simulated' } } : entry)
+    const own: JournalEntry =
+      entry.kind === 'run' ? { ...entry, record: { ...entry.record, injector: 'simulated' } } : entry
+    lines.append(own)
     if (frequentEntries.has(entry.kind)) return
-    digest.update(unwritten)
+    // The hash leaves out which build has written the journal, so that two builds with the same behaviour agree.
+    if (own.kind !== 'run') digest.update(unwritten)
+    else journalInto(line => digest.update(line)).append({ ...own, record: { ...own.record, writtenBy: undefined } })
     write(unwritten)
     unwritten = ''
   }

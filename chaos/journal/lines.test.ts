@@ -6,6 +6,7 @@ import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { entriesOf, linesOf } from '../../test/support/journal-of-record.ts'
 import { judge } from '../verdict/judge.ts'
 import { RecordFold } from './fold.ts'
+import { journalFormat, recordFormat } from './formats.ts'
 import { JournalReader, parseJournal, RUNNER_LOST } from './lines.ts'
 import { recordTexts, splitRecord } from './record-pieces.ts'
 import { SamplePacker } from './sample-packer.ts'
@@ -41,9 +42,13 @@ test('reading a journal generates no function that is too large for V8 to optimi
   expect(longest).toBeLessThan(100_000)
 })
 
-test('a journal of another version is refused as such, and not as damaged', () => {
-  const older = linesOf(entriesOf({ ...run, version: 1 as never })).join('')
-  expect(() => parseJournal(older)).toThrow(/^the record has version 1, and this release/)
+test('a journal of a newer release is refused as such, and not as damaged', () => {
+  const newer = linesOf(entriesOf({ ...run, version: 99 })).join('')
+  expect(() => parseJournal(newer)).toThrow(/^the journal was written by a newer Trellis: .* has version 99/)
+})
+
+test('a journal and a record have the same version', () => {
+  expect(journalFormat.version).toBe(recordFormat.version)
 })
 
 test('a torn last line is left out, and the run counts as aborted', () => {

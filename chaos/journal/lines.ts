@@ -4,9 +4,11 @@ import type { z } from 'zod'
 import { compileLazily } from '../../foundation/json/compiled-schema.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
 import { required } from '../../foundation/required.ts'
+import type { StoredData } from '../../foundation/stored-format.ts'
 import { entrySchema, type JournalEntry, type JournalSink } from './entries.ts'
 import { RecordFold } from './fold.ts'
-import { assertRecordVersion, MAX_RUN_BYTES, type RunRecord } from './record.ts'
+import { journalFormat } from './formats.ts'
+import { MAX_RUN_BYTES, type RunRecord } from './record.ts'
 
 export const RUNNER_LOST = 'the journal ends before the run did, so its runner was lost or is still running'
 
@@ -31,7 +33,7 @@ export const isJournal = (text: string): boolean => /^\{\s*"line"/.test(text)
 /**
  * Returns the record of a journal. If the journal has no end, the record is that of a run that was aborted after its
  * last whole line.
- * @throws Error with the line that is damaged
+ * @throws NewerFormatError, or Error with the line that is damaged
  */
 export function parseJournal(text: string): RunRecord {
   const reader = new JournalReader()
@@ -64,6 +66,8 @@ const OBSERVED = new RegExp(
 const OF_WORKLOAD = /^\{"line":\d+,"kind":"(operations|block-reading)"/
 
 interface ReaderOptions {
+  /** Names the journal if it is refused as that of a newer release. */
+  readonly where?: string
   /** Called after each entry has changed the record. */
   readonly onEntry?: ((entry: JournalEntry, record: RunRecord) => void) | undefined
   /** Leaves the samples and events unread. Such a record is small, and cannot be judged. */
@@ -79,6 +83,8 @@ interface ReaderOptions {
 export class JournalReader {
   readonly #options: ReaderOptions
   #fold: RecordFold | undefined
+  /** The record of the first entry as it was stored, and its version. Only a journal of an older release has them. */
+  #older: { readonly first: StoredData; readonly version: number } | undefined
   #lines = 0
   #chars = 0
   #workloadChars = 0
@@ -122,9 +128,9 @@ export class JournalReader {
         return void Object.assign(this.#fold.record, { operations: [], blockReadings: [] })
     }
     const value = tryParseJson(text)
-    if (line === 1) assertRecordVersion((value as { record?: unknown } | undefined)?.record)
+    if (line === 1) this.#readVersion(value)
     try {
-      const entry = parseEntry(value, line)
+      const entry = parseEntry(this.#upgrade(value), line)
       if (this.#fold) this.#fold.apply(entry)
       else this.#fold = new RecordFold(entry)
       this.#options.onEntry?.(entry, this.#fold.record)
@@ -132,6 +138,18 @@ export class JournalReader {
       const fix = line > 1 ? `; \`head -n ${line - 1}\` gives the part that can be judged` : ''
       throw new Error(`line ${line} of the journal is damaged: ${(error as Error).message}${fix}`)
     }
+  }
+
+  /** @throws NewerFormatError */
+  #readVersion(entry: unknown): void {
+    const first = (entry as StoredData | null | undefined)?.record
+    const version = journalFormat.versionOf(first, this.#options.where)
+    if (first && version < journalFormat.version) this.#older = { first, version }
+  }
+
+  #upgrade(entry: unknown): unknown {
+    if (!this.#older || !entry) return entry
+    return journalFormat.upgrade({ entry, first: this.#older.first }, this.#older.version).entry
   }
 }
 

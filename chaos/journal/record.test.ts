@@ -10,7 +10,7 @@ test.each([healthyRun(), runWith(ends(['a'], 1))])('a record is read from its fi
 
 test.each([
   ['not JSON', '{', 'not JSON'],
-  ['another version', JSON.stringify({ ...healthyRun(), version: 1 }), 'has version 1'],
+  ['a newer version', JSON.stringify({ ...healthyRun(), version: 99 }), 'was written by a newer Trellis'],
   ['no samples', JSON.stringify({ ...healthyRun(), samples: 3 }), 'samples'],
   [
     'a broken event',

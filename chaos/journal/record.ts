@@ -51,12 +51,8 @@ import { MAX_SAMPLES } from '../model/run-length.ts'
 import { MAX_RUN_NODES, testnetFactsSchema } from '../model/testnet-facts.ts'
 import type { Experiment } from '../model/values.ts'
 import { MAX_RUN_FAULTS } from '../model/values.ts'
+import { recordFormat } from './formats.ts'
 
-/**
- * The version of the record's format. Raise it when the judge could misread existing records, and convert those in
- * test/ (ADR 9).
- */
-export const RUN_VERSION = 2
 export const MAX_EVENTS = 500_000
 /**
  * Only up to this many nodes does the runner ask for earlier events, because those of a larger testnet would not fit
@@ -389,7 +385,9 @@ const previousRoundSchema = z.object({
 const eventSchema = z.custom<NodeEvent>(isNodeEvent, { error: 'is not an event of a node' })
 
 const nodeRecordSchema = z.object({
-  version: z.literal(RUN_VERSION),
+  version: z.literal(recordFormat.version),
+  /** The build that recorded the run. The first releases did not note that. */
+  writtenBy: z.object({ release: text.optional(), build: text.optional() }).optional(),
   experiment: z.custom<Experiment>(isExperiment, { error: 'is not an experiment' }),
   testnet: testnetFactsSchema,
   injector: z.enum(['kernel', 'userspace', 'simulated', 'commands']),
@@ -564,24 +562,6 @@ export const runRecordSchema = chainRecordSchema.extend({
     .max(2 * MAX_BRIDGES * MAX_TESTNETS)
     .optional(),
 })
-
-/**
- * Checks that a record which names its version has ours. The schema finds all other problems.
- * @throws RecordVersionError
- */
-export function assertRecordVersion(plain: unknown): void {
-  const { data } = z.object({ version: z.int() }).safeParse(plain)
-  if (data && data.version !== RUN_VERSION) throw new RecordVersionError(data.version)
-}
-
-export class RecordVersionError extends Error {
-  override readonly name = 'RecordVersionError'
-  readonly fix = 'use the release of Trellis that recorded it, or run the experiment again'
-
-  constructor(version: number) {
-    super(`the record has version ${version}, and this release of Trellis reads only version ${RUN_VERSION}`)
-  }
-}
 
 /** The experiment comes from a checked document; this checks the fields that the verdict relies on. */
 function isExperiment(value: unknown): boolean {

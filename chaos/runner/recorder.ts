@@ -14,6 +14,7 @@ import { Observations } from '../history/observations.ts'
 import type { RunRound } from '../history/rounds.ts'
 import type { EntryOf, FaultEvidence, JournalEntry, JournalSink, StartEvidence } from '../journal/entries.ts'
 import { RecordFold } from '../journal/fold.ts'
+import { recordFormat } from '../journal/formats.ts'
 import {
   digestSchema,
   type FaultStart,
@@ -28,7 +29,6 @@ import {
   type NodeExit,
   type PhaseName,
   type RecordedEvent,
-  RUN_VERSION,
   type RunRecord,
   type StatusDigest,
 } from '../journal/record.ts'
@@ -66,8 +66,7 @@ export function startRecording(
 ): Recorder {
   const nothingObserved = () => ({ samples: [], events: [], gaps: [], usage: [] })
   const hasServices = withServicesAsNodes(facts.testnet).nodes.length > 0
-  const record: RunRecord = {
-    version: RUN_VERSION,
+  const record: RunRecord = recordFormat.stamp({
     ...facts,
     ...nothingObserved(),
     phases: [],
@@ -77,7 +76,7 @@ export function startRecording(
     history: [],
     notes: [],
     ...(hasServices && { services: { ...nothingObserved(), readings: [] } }),
-  }
+  })
   const store = (entry: JournalEntry): JournalEntry => sink?.append(entry) ?? entry
   const first = store({ kind: 'run', record })
   const fold = new RecordFold(first)

@@ -3,7 +3,8 @@
 import { compile } from '../../chaos/faults/compile.ts'
 import { historyOf } from '../../chaos/faults/history-of.ts'
 import { healOf } from '../../chaos/history/heal.ts'
-import { type PhaseName, RUN_VERSION, type RunRecord } from '../../chaos/journal/record.ts'
+import { recordFormat } from '../../chaos/journal/formats.ts'
+import type { PhaseName, RunRecord } from '../../chaos/journal/record.ts'
 import type { CompiledFault } from '../../chaos/model/network/link-rules.ts'
 import { baselineBlocks, observeMs, settleMs } from '../../chaos/model/run-length.ts'
 import { openFindings } from '../../chaos/verdict/judge.ts'
@@ -72,7 +73,7 @@ export class SimulatedRun implements Simulation {
     const { testnet, experiment } = story
     const { facts } = testnet
     this.record = {
-      version: RUN_VERSION,
+      version: recordFormat.version,
       experiment,
       testnet: facts,
       injector: 'userspace',

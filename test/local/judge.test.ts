@@ -3,7 +3,8 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { promisesOfProtocol } from '../../api/testnet/promises.ts'
-import { RUN_VERSION, type RunRecord } from '../../chaos/journal/record.ts'
+import { recordFormat } from '../../chaos/journal/formats.ts'
+import type { RunRecord } from '../../chaos/journal/record.ts'
 import { callCommand } from './call-command.ts'
 import { type CommandLine, commandLine } from './command-line.ts'
 
@@ -12,7 +13,7 @@ const names = ['miner-0', 'miner-1']
 /** A run that never was steady; each node has finalized the block of the given hash at height 4. */
 function record(finalized: readonly string[]): RunRecord {
   return {
-    version: RUN_VERSION,
+    version: recordFormat.version,
     experiment: {
       name: 'cut',
       testnet: 'net',

@@ -7,6 +7,7 @@ import type { LogLine } from '../../../api/observing/log-line.ts'
 import type { Verdict } from '../../../api/results/verdict.ts'
 import { parseJournal } from '../../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../../chaos/journal/record.ts'
+import { NewerFormatError } from '../../../foundation/stored-format.ts'
 import { SERIES_LABEL, VALUES_ANNOTATION } from '../../../operator/chaos/names.ts'
 import type { StoredExperiment } from '../../../operator/chaos/stored-experiment.ts'
 import { type KeptResult, STORE_RESTART_MS } from '../../../operator/results/protocol.ts'
@@ -81,7 +82,7 @@ async function fromConfigMaps(
   cluster: Cluster,
   finished: StoredExperiment,
   signal: AbortSignal,
-): Promise<FetchedRun | undefined> {
+): Promise<FetchedRun | { readonly none: string } | undefined> {
   try {
     const journal = await readStoredJournal(cluster.api, finished, signal)
     const record = parseJournal(journal)
@@ -90,9 +91,9 @@ async function fromConfigMaps(
     const isPartial = finished.status?.verdict ? finished.status.phase === 'Passed' : record.windows.length === 0
     if (record.cutOffAt !== undefined && isPartial) return undefined
     return { record, journal, logs: [] }
-  } catch {
+  } catch (error) {
     signal.throwIfAborted()
-    return undefined
+    return error instanceof NewerFormatError ? { none: error.message } : undefined
   }
 }
 
