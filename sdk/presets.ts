@@ -16,6 +16,7 @@ import { packageFolder } from '../foundation/package-folder.ts'
 import { required } from '../foundation/required.ts'
 import { withContractFiles } from './contract-files.ts'
 import { readInput } from './input-file.ts'
+import { resolveReferences } from './references.ts'
 import { shownPath } from './shown-path.ts'
 
 /** A package or a folder has its preset in a file of this name. */
@@ -40,14 +41,19 @@ const commandFields = new Set([
   ...validatorChanges,
 ])
 
-/** Returns the `Kind` that parses the Testnets of this file. It resolves presets and contracts relative to the file. */
+/** Returns the `Kind` that parses the Testnets of this file. It reads their references, presets and contracts. */
 export const testnetKindIn = (file: string): Kind<Testnet> => ({
   ...testnetKind,
-  resolve: plain =>
-    withContractFiles(
-      resolvePresets(plain, from => readPreset(from, dirname(file), dirname(file), 1)),
-      dirname(file),
-    ),
+  resolve: written => {
+    const folder = dirname(file)
+    // References come first, so that a preset of somebody else cannot have any.
+    const { plain, violations } = resolveReferences(written, folder, process.env)
+    if (violations.length > 0) return { plain, violations, problem: () => undefined }
+    return withContractFiles(
+      resolvePresets(plain, from => readPreset(from, folder, folder, 1)),
+      folder,
+    )
+  },
 })
 
 /** Tells whether a preset file that comes with Trellis says how to send transactions. */

@@ -10,6 +10,7 @@ import { required } from '../foundation/required.ts'
 import { withBridgeServices } from '../testnet/services.ts'
 import type { TestnetFile } from './documents.ts'
 import { UsageError } from './errors.ts'
+import { assertNoReferences } from './references.ts'
 import { shownPath } from './shown-path.ts'
 
 /** Matches a relative path after `import`, `from`, `require` or `new URL` in JavaScript or TypeScript. */
@@ -70,6 +71,7 @@ export function withScripts(
 
 /** Returns each Testnet of the file as a cluster gets it, in the order in which they start. @throws UsageError */
 export function documentsForCluster({ testnet, written }: TestnetFile, file: string): TestnetFile[] {
+  assertNoReferences(testnet)
   const all = testnetsIn(testnet)
   const first = testnet.metadata
   const linked = linkedTestnets(all, first.name)

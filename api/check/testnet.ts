@@ -5,6 +5,7 @@ import type { Path, RuleViolation } from '../parsing/errors.ts'
 import type { Kind } from '../parsing/parse.ts'
 import { hasListedNodes } from '../testnet/attached.ts'
 import { checkGeneratorSettings } from '../testnet/generator-options.ts'
+import { looksLikeReference } from '../testnet/references.ts'
 import { type Testnet, testnetSchema } from '../testnet/testnet.ts'
 import { checkAttached } from './attached.ts'
 import { checkAttackers } from './built-in/attackers.ts'
@@ -112,7 +113,11 @@ const hints: readonly (readonly [pattern: string, fix: string])[] = [
   ['spec.groups.*.overrides.*.pod', SAME_IN_GROUP],
 ]
 
+const MISPLACED_REFERENCE =
+  "write the value itself: only a Testnet's own file on one machine may have references, in the fields that docs/guides/secrets.md lists"
+
 function hint(path: Path, value: unknown): string | undefined {
+  if (looksLikeReference(value)) return MISPLACED_REFERENCE
   return hints.find(([pattern]) => {
     const [fields = '', expected] = pattern.split('=')
     const parts = fields.split('.')

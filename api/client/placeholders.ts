@@ -97,6 +97,9 @@ export function fill<T>(
   return inAny(document) as T
 }
 
+/** Returns the text that `fill` turns into this one, whatever braces it has. */
+export const escapePlaceholders = (text: string): string => text.replace(new RegExp(`\\{${NAME}\\}`, 'g'), '{$&}')
+
 /** Replaces only these placeholders, and leaves all others and every `{{name}}` for `fill`. */
 export const fillFirst = <T>(document: T, values: Readonly<Record<string, string>>): T =>
   JSON.parse(JSON.stringify(document), (_, part) =>

@@ -47,8 +47,9 @@ export function explain(issue: Issue, schema: z.ZodType, document: unknown, hint
       const plain = fields.length > 0 ? `its fields are ${list(fields)}` : `write ${expected}`
       const isEmpty =
         value === null && typeof path.at(-1) === 'string' && schemaAt(schema, path)?.safeParse({}).success === true
+      const hinted = nameOf(value) === 'fields' ? hint(path, value) : undefined
       const empty = isEmpty ? `write \`${path.at(-1)}: {}\`` : ''
-      return violation(`expected ${title ?? expected}, got ${nameOf(value)}`, fix || empty || plain)
+      return violation(`expected ${title ?? expected}, got ${nameOf(value)}`, hinted ?? (fix || empty || plain))
     }
     case 'invalid_value': {
       const values = issue.values.map(String)

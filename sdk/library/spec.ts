@@ -44,7 +44,7 @@ export interface TestnetDocument {
     /**
      * The random seed. The same seed gives the same keys, genesis and topology. Default: the testnet's name. A seed, such as `spring` or `42`. At most 128 characters.
      */
-    seed?: number | string
+    seed?: number | string | ReferenceFromEnv | ReferenceFromFile
     /**
      * The container image of all nodes. On one machine, a Testnet that names an image runs in Docker or Podman (docs/guides/containers.md). Default on Kubernetes: the operator's node image, or the image that the makers of a client publish. The protocols `bitcoin` and `exec` have no default. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
      */
@@ -782,7 +782,7 @@ export interface TestnetDocument {
         /**
          * Where the node serves its API: an http or https URL, with a path, a user and a password if it needs them. At most 4096 characters.
          */
-        url: string
+        url: string | ReferenceFromEnv | ReferenceFromFile
         /**
          * The address or key by which blocks name this node's validator. Default: what its API says, or else its name. At most 128 characters.
          */
@@ -1022,7 +1022,7 @@ export interface TestnetDocument {
                * @minItems 1
                * @maxItems 64
                */
-              command?: string[]
+              command?: (string | ReferenceFromEnv | ReferenceFromFile)[]
               /**
                * Further processes of the node, such as an execution client or a signer. They start in order before `command`. When one of them crashes, the node ends. At most 8 items.
                *
@@ -1039,7 +1039,7 @@ export interface TestnetDocument {
                  * @minItems 1
                  * @maxItems 64
                  */
-                command: string[]
+                command: (string | ReferenceFromEnv | ReferenceFromFile)[]
                 /**
                  * The image of this process, which then has a container of its own. Other commands of the same program run there too (docs/guides/kubernetes/own-image.md). Default: the node's image. The name of an image, such as `registry.example.com/trellis-node:0.1.0`. At most 512 characters.
                  */
@@ -1048,7 +1048,7 @@ export interface TestnetDocument {
                  * Environment variables besides those of `client.env`.
                  */
                 env?: {
-                  [k: string]: string
+                  [k: string]: string | ReferenceFromEnv | ReferenceFromFile
                 }
                 /**
                  * How each peer is written in `{peers}` of this process. Default: as in `exec.peer`. At most 4096 characters.
@@ -1094,7 +1094,7 @@ export interface TestnetDocument {
                 /**
                  * Its private key, as the chain's tools import it. At most 4096 characters.
                  */
-                privateKey: string
+                privateKey: string | ReferenceFromEnv | ReferenceFromFile
               }[]
               /**
                * Commands that run in order, once for the whole testnet, before any node starts and after the preset's own setup. Every node gets the files that they leave in their folder. They may contain `{home}`, `{chain}`, `{genesis}`, `{nodes}`. `{nodes}` is a JSON file with a list of all nodes. Each has `name`, `group`, `index`, `weight`, and a field for each placeholder of a key, an id or the validator (`key`, `id.enode`, `validator.index` and so on). A twin also has `twinOf`. With direct connections or in pods, a node also has `host`, `port` and `port.NAME`. All values but `weight` are texts. The commands can hand over ids and accounts in trellis-identities.json (docs/guides/own-client.md). At most 16 items.
@@ -1169,12 +1169,12 @@ export interface TestnetDocument {
                     /**
                      * Where the client serves its API: an http or https URL, with a user and a password if it needs them. All requests keep the query of this URL. Default: `http://{host}:{port.api}`. At most 4096 characters.
                      */
-                    url?: string
+                    url?: string | ReferenceFromEnv | ReferenceFromFile
                     /**
                      * HTTP headers of every request.
                      */
                     headers?: {
-                      [k: string]: string
+                      [k: string]: string | ReferenceFromEnv | ReferenceFromFile
                     }
                     /**
                      * The certificates for an https URL.
@@ -1674,14 +1674,14 @@ export interface TestnetDocument {
              * @maxItems 64
              * @default []
              */
-            args?: string[]
+            args?: (string | ReferenceFromEnv | ReferenceFromFile)[]
             /**
              * Environment variables of the client.
              *
              * @default {}
              */
             env?: {
-              [k: string]: string
+              [k: string]: string | ReferenceFromEnv | ReferenceFromFile
             }
             /**
              * Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset or of the setup.
@@ -1691,6 +1691,8 @@ export interface TestnetDocument {
             files?: {
               [k: string]:
                 | string
+                | ReferenceFromEnv
+                | ReferenceFromFile
                 | {
                     [k: string]: unknown
                   }
@@ -1948,7 +1950,7 @@ export interface TestnetDocument {
        * @minItems 1
        * @maxItems 64
        */
-      command?: string[]
+      command?: (string | ReferenceFromEnv | ReferenceFromFile)[]
       /**
        * The node that the service uses, such as `rpc-0`, or a list. TRELLIS_RPC_URL leads to the first node. The list may also name other services, and nodes or services of other Testnets in the file, such as `hub/validator-0` (docs/guides/several-chains.md). The service starts when they are ready. At most 127 characters.
        */
@@ -1961,13 +1963,13 @@ export interface TestnetDocument {
        * Further environment variables.
        */
       env?: {
-        [k: string]: string
+        [k: string]: string | ReferenceFromEnv | ReferenceFromFile
       }
       /**
        * Texts of files by their path in the service's folder. They are written at every start.
        */
       files?: {
-        [k: string]: string
+        [k: string]: string | ReferenceFromEnv | ReferenceFromFile
       }
       /**
        * The files that hold the chain's settings and no secret, such as `genesis.json`, besides those that the preset names. Each is the end of a path: in `files`, in a command, of the setup or of a mount. They stay in the logs and the testnet.yaml of a run, from which the values of all other files are left out. At most 64 items.
@@ -2015,7 +2017,7 @@ export interface TestnetDocument {
          * HTTP headers of the request.
          */
         headers?: {
-          [k: string]: string
+          [k: string]: string | ReferenceFromEnv | ReferenceFromFile
         }
         /**
          * A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters.
@@ -2404,6 +2406,32 @@ export interface TestnetDocument {
      */
     ttl?: string
   }
+}
+
+interface ReferenceFromEnv {
+  /**
+   * The variable that has the value: in the environment, or else in a `.env` file. At most 256 characters.
+   */
+  fromEnv: string
+  /**
+   * A further file of variables, relative to this file. It precedes `.env`. At most 1024 characters.
+   */
+  envFile?: string
+  /**
+   * The value is a mnemonic, and its key at this path is meant, such as `m/44'/60'/0'/0/0`. At most 128 characters.
+   */
+  hdPath?: string
+}
+
+interface ReferenceFromFile {
+  /**
+   * The file that has the value, relative to this file. At most 1024 characters.
+   */
+  fromFile: string
+  /**
+   * The value is a mnemonic, and its key at this path is meant, such as `m/44'/60'/0'/0/0`. At most 128 characters.
+   */
+  hdPath?: string
 }
 
 interface SpecNetworkDiscovery {
@@ -2891,7 +2919,7 @@ interface SpecReleasesPrevious {
    *
    * @maxItems 32
    */
-  args?: string[]
+  args?: (string | ReferenceFromEnv | ReferenceFromFile)[]
 }
 
 interface SpecServicesCompareService {
@@ -2919,7 +2947,7 @@ interface SpecServicesCompareService {
    * HTTP headers of the request.
    */
   headers?: {
-    [k: string]: string
+    [k: string]: string | ReferenceFromEnv | ReferenceFromFile
   }
   /**
    * A JSONata expression whose result takes the place of the answer. It can send further requests with `$get`, `$post` and `$rpc`, for example for all pages of a list. Default: the whole answer. At most 4096 characters.

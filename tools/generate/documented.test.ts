@@ -1,6 +1,7 @@
 import { expect, expectTypeOf, test } from 'vitest'
 import { z } from 'zod'
 import type { ClientName, ClientSettings, PresetFile } from '../../api/testnet/protocols.ts'
+import type { Reference } from '../../api/testnet/references.ts'
 import type { testnetSchema } from '../../api/testnet/testnet.ts'
 import { bytes, duration } from '../../api/values/units.ts'
 import type { experimentSchema } from '../../chaos/experiment/schema.ts'
@@ -26,12 +27,17 @@ test.each<[z.ZodType, string]>([
   expect(properties?.field?.description).toBe(`Meaning. ${added}`)
 })
 
-/** Makes all fields required, so that a missing one is an error. zod's input types of `client` and `place` are wider. */
-type Complete<T> = T extends object
-  ? string extends keyof T
-    ? Record<string, Complete<T[string & keyof T]>>
-    : { [Key in keyof T]-?: Key extends 'client' | 'place' ? true : Complete<Exclude<T[Key], undefined>> }
-  : T
+/**
+ * Makes all fields required, so that a missing one is an error. zod's input types of `client` and `place` are wider,
+ * and zod gets the text of a reference.
+ */
+type Complete<T> = T extends Reference
+  ? string
+  : T extends object
+    ? string extends keyof T
+      ? Record<string, Complete<T[string & keyof T]>>
+      : { [Key in keyof T]-?: Key extends 'client' | 'place' ? true : Complete<Exclude<T[Key], undefined>> }
+    : T
 
 // The type checker runs this test.
 test('the generated types are those that the parser accepts', () => {

@@ -2,6 +2,7 @@
 import { compile, type JSONSchema } from 'json-schema-to-typescript'
 import type { z } from 'zod'
 import { SHORT_FORMS } from '../../api/testnet/protocols.ts'
+import { referenceSchema, takesReference } from '../../api/testnet/references.ts'
 import { testnetSchema } from '../../api/testnet/testnet.ts'
 import { RANGE } from '../../api/values/units.ts'
 import { experimentSchema } from '../../chaos/experiment/schema.ts'
@@ -33,7 +34,7 @@ export async function editorFiles(): Promise<Record<string, string>> {
 
 /**
  * Returns the TypeScript type of a document. An object that several fields share is declared once, and named after the
- * first of those fields.
+ * first of those fields, unless it is a reference.
  */
 async function typesOf(document: FieldSchema, type: string): Promise<string> {
   const whole = JSON.stringify(document)
@@ -44,7 +45,9 @@ async function typesOf(document: FieldSchema, type: string): Promise<string> {
     const fields = JSON.stringify(node.properties)
     if (!fields || whole.indexOf(fields) === whole.lastIndexOf(fields)) return inner
     const key = JSON.stringify([fields, node.required])
-    const name = names.getOrInsert(key, path.map(field => field.charAt(0).toUpperCase() + field.slice(1)).join(''))
+    const source = ['fromEnv', 'fromFile'].find(field => node.required?.includes(field))
+    const words = source ? ['reference', source] : path
+    const name = names.getOrInsert(key, words.map(field => field.charAt(0).toUpperCase() + field.slice(1)).join(''))
     shared.getOrInsert(name, { ...inner, description: undefined })
     return { description: node.description, tsType: name } as FieldSchema
   }
@@ -55,8 +58,23 @@ async function typesOf(document: FieldSchema, type: string): Promise<string> {
   return texts.join('\n')
 }
 
-const toEditorSchema = (schema: z.ZodType, kind: string): FieldSchema =>
-  withStandardKeywords(toDocumentedSchema(schema, kind, 'draft-7'))
+function toEditorSchema(schema: z.ZodType, kind: string): FieldSchema {
+  const documented = toDocumentedSchema(schema, kind, 'draft-7')
+  return withStandardKeywords(kind === 'Testnet' ? allowReferences(documented, []) : documented)
+}
+
+const referenceForms = toDocumentedSchema(referenceSchema, 'Reference', 'draft-7').anyOf ?? []
+
+/** Adds the forms of a reference to each text that takes one. The zod schema sees only the values that they give. */
+function allowReferences(node: FieldSchema, path: readonly string[]): FieldSchema {
+  if (node.type === 'string' && takesReference(path)) {
+    const { description, ...text } = node
+    return { ...(description && { description }), anyOf: [text, ...referenceForms] }
+  }
+  return mapChildren(node, (child, field = '*') =>
+    allowReferences(child, node.anyOf?.includes(child) ? path : [...path, field]),
+  )
+}
 
 /** Removes our own keywords, and the titles: the descriptions include them, and each would become a named type. */
 function withStandardKeywords(node: FieldSchema): FieldSchema {
