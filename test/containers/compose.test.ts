@@ -116,8 +116,9 @@ describe.skipIf('missing' in programs)('a Compose project', () => {
     await succeeds('up', '-d', join(project, 'testnet.yaml'))
     expect(await cometBlock(nodeOf('node-0'), kept.height)).toEqual(kept)
     // Each start of the database adds a line to a copy of the user's file, and to one outside all volumes.
+    // Its hook has run only before the first.
     const files = $({ env: own.engine.env })`docker exec ${containerOf('db').id} cat note /starts`
-    expect(await files.text()).toBe(`mine\n${'more\n'.repeat(2 * 3)}`)
+    expect(await files.text()).toBe(`mine\nhook\n${'more\n'.repeat(2 * 3)}`)
     expect(nodeOf('task').state).toBe('finished')
     expect((await cli.run('logs', 'task')).stdout).not.toContain('it costs')
   })

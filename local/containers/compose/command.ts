@@ -6,6 +6,7 @@ import { promisify } from 'node:util'
 import { required } from '../../../foundation/required.ts'
 import { LocalError } from '../../errors.ts'
 import { dropUnneeded } from './dropped.ts'
+import { withHooksAsServices } from './hooks.ts'
 import { type ComposeModel, parseComposeModel, printComposeModel } from './model.ts'
 
 const PROGRAMS = [['docker', 'compose'], ['docker-compose']]
@@ -25,7 +26,7 @@ export interface ComposeFiles {
 
 export interface ComposeProject {
   readonly model: ComposeModel
-  /** Describes, for the user, each setting that was dropped from the model (dropped.ts). */
+  /** Describes, for the user, each setting that the copy will lack (dropped.ts). */
   readonly dropped: readonly string[]
   /** Runs a command on this project, or on a derived one, against the engine that `env` names. @throws LocalError */
   run(args: readonly string[], options: RunTerms & { readonly derived?: ComposeModel }): Promise<unknown>
@@ -62,7 +63,8 @@ export async function readComposeProject(
       })
     }
     try {
-      return { ...dropUnneeded(parseComposeModel(await run(['config', '--format', 'json']))), run }
+      const written = parseComposeModel(await run(['config', '--format', 'json']))
+      return { ...dropUnneeded(withHooksAsServices(written)), run }
     } catch (error) {
       const version = (await outputOf([...program, 'version', '--short'], { env }).catch(() => '')).trim()
       if (/^v?1\./.test(version)) found = `${program.join(' ')} has the version ${version}`

@@ -191,9 +191,10 @@ test.each([
 test('drops what ties services to the machine, with one note for each setting', () => {
   const services = { a: { pid: 'host' }, b: { pid: 'host', network_mode: 'bridge' }, c: { network_mode: 'none' } }
   const { model, dropped } = dropUnneeded({ name: 'p', services })
-  expect(model).toEqual({
-    name: 'p',
-    services: { a: {}, b: { networks: { default: null } }, c: services.c },
+  const copy = deriveProject(model, planOf(model.services).plan, { project: 'run', labels: {}, volumes: {} })
+  expect(JSON.stringify(copy)).not.toMatch(/pid|bridge/)
+  expect(copy).toMatchObject({
+    services: { b: { networks: { default: {} } }, c: services.c },
     networks: { default: {} },
   })
   expect(dropped).toEqual([
@@ -223,7 +224,7 @@ test('names all problems in one error', () => {
     c: { network_mode: 'service:a' },
   }
   expect(() => resolved(services, ['a', 'c', 'd'])).toThrow(
-    /5 problems:\n.* a has a `provider.*\n.* a has `pre_stop.*\n.* b has `post_start.*\n.*no service d .*\n.* c shares/,
+    /5 problems:\n.* a has `provider.*\n.* a has `pre_stop.*\n.* b has `post_start.*\n.*no service d .*\n.* c shares/,
   )
 })
 

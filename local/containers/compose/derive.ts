@@ -1,34 +1,25 @@
 // Derives the private copy that Trellis starts from the user's Compose project. The copy has its own names, networks
-// and data. Pure. See ADR 27.
+// and data, and of the user's fields only those that fields.ts keeps. Pure. See ADR 27.
 // A *member* is one container of the project. A *setup service* is one that others wait for until it has completed.
 
 import { posix } from 'node:path'
 import { TOOLS_FOLDER } from '../../../api/cluster/pod-layout.ts'
 import { required } from '../../../foundation/required.ts'
-import type { ComposeMember, ComposeModel, ComposeMount, ComposeService } from './model.ts'
+import { keptFields, MOUNT_FIELDS, PROJECT_FIELDS, SERVICE_FIELDS } from './fields.ts'
+import {
+  type ComposeMember,
+  type ComposeModel,
+  type ComposeMount,
+  type ComposeService,
+  imageOf,
+  isHook,
+} from './model.ts'
 import type { MountPlan, PlannedMount } from './mounts.ts'
 
-/**
- * The fields that the copy leaves out. Names and ports would collide with another copy, and another logging driver
- * could hide the log.
- */
-const DROPPED = [
-  'container_name',
-  'ports',
-  'external_links',
-  'logging',
-  // The fields below have already been applied.
-  'profiles',
-  'scale',
-  'volumes_from',
-  'build',
-  'develop',
-  'extends',
-  'env_file',
-]
-
-/** Setup services also join this network, through which they can download what they need. */
+/** Setup services also join this network, through which they can download what they need. Hooks do not. */
 const OUTSIDE = 'trellis-outside'
+
+const joinsOutside = ({ isSetup, written }: ComposeMember): boolean => isSetup && !isHook(written)
 
 const DO_NOTHING = [`${TOOLS_FOLDER}/node`, '--version']
 
@@ -64,7 +55,7 @@ export function deriveProject(
 
   /** Returns the mount in the copy, which leads to one of our volumes if the plan gives it a `place` there. */
   function mountOf({ place, ...mount }: PlannedMount): ComposeMount {
-    if (place === undefined) return mount
+    if (place === undefined) return keptFields(mount, MOUNT_FIELDS)
     const { target, read_only } = mount
     const [key = '', ...below] = place.split('/')
     const nocopy = mount.type === 'bind' || mount.volume?.nocopy === true
@@ -77,7 +68,9 @@ export function deriveProject(
   /** Returns the member's service in the copy. */
   function serviceOf(member: ComposeMember): ComposeService {
     const { written, hostNames, image } = member
-    const { networks, depends_on = {}, deploy, links } = written
+    const { links } = written
+    const { build: _built, ...kept } = keptFields(written, SERVICE_FIELDS)
+    const { networks, depends_on = {} } = kept
     const needed = members.filter(({ service }) => Object.hasOwn(depends_on, service))
     const awaited = Object.fromEntries(
       needed.map(({ key, service }) => [key, required(depends_on[service], 'the dependency on', service)]),
@@ -93,15 +86,14 @@ export function deriveProject(
         depends_on: awaited,
       }
     return {
-      ...Object.fromEntries(Object.entries(written).filter(([field]) => !DROPPED.includes(field))),
+      ...kept,
       image,
       pull_policy: 'never',
       labels: { ...written.labels, ...labels },
-      ...(deploy && { deploy: { ...deploy, replicas: 1 } }),
       ...(networks && {
         networks: {
           ...mapValues(networks, it => ({ ...it, aliases: [...new Set([...(it?.aliases ?? []), ...hostNames])] })),
-          ...outsideOf(member.isSetup, {}),
+          ...outsideOf(joinsOutside(member), {}),
         },
       }),
       depends_on: awaited,
@@ -111,20 +103,26 @@ export function deriveProject(
     }
   }
 
+  const { networks = {}, ...rest } = keptFields(model, PROJECT_FIELDS)
   return {
-    ...model,
+    ...rest,
     name: project,
     services: Object.fromEntries(members.map(member => [member.key, change(member, serviceOf(member))])),
     networks: {
-      ...mapValues(model.networks ?? {}, ({ name: _, external: _external, ...network }) => {
-        const { 'com.docker.network.bridge.name': _bridge, ...driver_opts } = network.driver_opts ?? {}
-        return { ...network, driver_opts, labels, ...(!connectOutside && { internal: true }) }
-      }),
-      ...outsideOf(
-        members.some(({ isSetup }) => isSetup),
-        { labels },
-      ),
+      ...mapValues(networks, network => ({ ...network, labels, ...(!connectOutside && { internal: true }) })),
+      ...outsideOf(members.some(joinsOutside), { labels }),
     },
     volumes: mapValues(volumes, ({ Name }) => ({ name: Name, external: true })),
   }
+}
+
+/** Returns the project that builds the images. It has the user's name, because the images are the user's too. */
+export function deriveBuilds(model: ComposeModel): ComposeModel {
+  const { services, secrets = {} } = keptFields(model, PROJECT_FIELDS)
+  const builds = Object.entries(services).map(([name, { build, platform, depends_on = {} }]) => {
+    // Compose's classic builder follows the dependencies. An optional one may name a service whose profile is off.
+    const awaited = Object.entries(depends_on).filter(([other]) => Object.hasOwn(services, other))
+    return [name, { image: imageOf(model, name), build, platform, depends_on: Object.fromEntries(awaited) }]
+  })
+  return { name: model.name, services: Object.fromEntries(builds), secrets }
 }

@@ -1,8 +1,18 @@
 // Finds the settings that would keep the private copy of a Compose project from being isolated from the user's own
 // containers. Pure.
 import { posix } from 'node:path'
+import { formatPath } from '../../../api/parsing/errors.ts'
 import { containerStopSignal } from '../inspected.ts'
-import { type ComposeMember, type ComposeModel, composeMembers, wordsOf } from './model.ts'
+import { type FieldTable, PROJECT_FIELDS, SERVICE_FIELDS, type UnfitField, unfitFields } from './fields.ts'
+import {
+  type ComposeMember,
+  type ComposeModel,
+  type ComposeService,
+  composeMembers,
+  imageBuilders,
+  replicasOf,
+  wordsOf,
+} from './model.ts'
 import { type BindSource, type PlannedMount, planMounts } from './mounts.ts'
 import { type ComposeProblem, inService, replacing, reset } from './problems.ts'
 
@@ -22,24 +32,74 @@ const SOCKET_DANGER = 'so it could change your containers, or start some that no
 
 type Finding = Omit<ComposeProblem, 'service'>
 
-/** Returns the problems of all services that the project starts. */
+/** The types of mounts that mounts.ts makes private, or that cannot change the user's data. */
+const MOUNT_TYPES = ['bind', 'volume', 'tmpfs', 'image']
+
+/** Returns the problems of the project, and of all services that it starts or builds. */
 export function isolationProblems(model: ComposeModel, machine: ComposeMachine): ComposeProblem[] {
   const { mounts } = planMounts(model, composeMembers(model), machine.sourceAt)
-  return [...mounts].flatMap(([member, own]) => {
+  const ofMembers = [...mounts].flatMap(([member, own]) => {
     const found = [
+      ...refusedFields(member.service, member.written),
       ...fieldProblems(member),
       ...networkProblems(member, model),
       ...socketProblems(member, own, model, machine),
     ]
     return found.map(finding => ({ service: member.service, ...finding }))
   })
+  const ofBuilds = imageBuilders(model)
+    .filter(({ written }) => replicasOf(written) === 0)
+    .flatMap(({ service, written: { build } }) => refusedFields(service, { build }).map(it => ({ service, ...it })))
+  return [...projectFieldProblems(model), ...withHooksNamed(ofMembers, model), ...ofBuilds]
 }
 
-/** Yields the fields of a service that reach outside the project, or that Trellis cannot honour. */
+/**
+ * Returns the problems with those of a hook under the name of its service. What a hook only inherits is left out,
+ * because the fix of the service corrects it. An override file cannot change a hook, so its fix is a text.
+ */
+function withHooksNamed(problems: readonly Required<ComposeProblem>[], { services }: ComposeModel): ComposeProblem[] {
+  return problems.flatMap(problem => {
+    const service = services[problem.service]?.['x-hook-of']
+    if (service === undefined) return problem
+    const what = problem.what.replaceAll(problem.service, service)
+    if (problems.some(other => other.service === service && other.what === what)) return []
+    const isInHook = typeof problem.fix !== 'string' && problem.fix.some(({ path }) => path[0] === 'services')
+    const fix = isInHook ? 'remove that from the hook' : problem.fix
+    return { service, what: `has a \`pre_start\` hook that ${what}`, fix }
+  })
+}
+
+const refusalsIn = (value: object, fields: FieldTable): UnfitField[] =>
+  [...unfitFields(value, fields)].filter(({ kind }) => kind === 'refused')
+
+/** Returns the fix that removes a field. An override file cannot reach into a list. */
+const removalOf = (path: UnfitField['path']): ComposeProblem['fix'] =>
+  path.every(key => typeof key === 'string') ? [{ path, value: reset() }] : 'remove that field'
+
+/** Returns the fields outside the services that fields.ts refuses or does not know. */
+const projectFieldProblems = (model: ComposeModel): ComposeProblem[] =>
+  refusalsIn({ ...model, services: {} }, PROJECT_FIELDS).map(({ path, why }) => ({
+    what: `the Compose project has \`${formatPath(path)}\`, ${why}`,
+    fix: removalOf(path),
+  }))
+
+/** Returns the fields of a service that fields.ts refuses or does not know. */
+const refusedFields = (service: string, written: ComposeService): Finding[] =>
+  refusalsIn(written, SERVICE_FIELDS).map(({ path, why }) => ({
+    what: `has \`${formatPath(path)}\`, ${why}`,
+    // A service with a provider has no image, so it cannot run without it.
+    fix: path[0] === 'provider' ? inService(service, { scale: 0 }) : removalOf(['services', service, ...path]),
+  }))
+
+/** Yields the values of a service's fields that reach outside the project, or that Trellis cannot honour. */
 function* fieldProblems({ service, written }: ComposeMember): Generator<Finding> {
-  const { volumes_from = [], provider, ipc, stop_signal: signal } = written
+  const { volumes = [], volumes_from = [], ipc, stop_signal: signal } = written
   const finding = (what: string, fields: Record<string, unknown>) => ({ what, fix: inService(service, fields) })
-  if (provider) yield finding('has a `provider`, which acts outside of the engine', { scale: 0 })
+  for (const { type, target } of volumes)
+    if (!MOUNT_TYPES.includes(type))
+      yield finding(`has a mount of the type \`${type}\` at ${target}, of which Trellis cannot make a private copy`, {
+        volumes: [{ type: 'volume', target }],
+      })
   const { foreign, own = [] } = Object.groupBy(volumes_from, each =>
     each.startsWith('container:') ? 'foreign' : 'own',
   )
@@ -49,9 +109,6 @@ function* fieldProblems({ service, written }: ComposeMember): Generator<Finding>
     })
   if (ipc?.startsWith('container:'))
     yield finding(`shares memory with \`${ipc}\`, which is no part of the project`, { ipc: reset() })
-  for (const hook of ['post_start', 'pre_stop'])
-    if (written[hook])
-      yield finding(`has \`${hook}\`, which Trellis would not run when it restarts the program`, { [hook]: reset() })
   if (signal && !containerStopSignal(signal))
     yield finding(`has \`stop_signal: ${signal}\`, which Trellis cannot send`, { stop_signal: 'SIGTERM' })
 }
@@ -124,8 +181,6 @@ function* socketProblems(
   const hasSocket = (path: string): boolean =>
     SOCKET_FOLDER.test(path) || known.some(each => each.startsWith(`${path}/`))
   const through = (way: string): string => `has the engine's socket through ${way}, ${SOCKET_DANGER}`
-  if (written.use_api_socket)
-    yield { what: through('`use_api_socket`'), fix: inService(service, { use_api_socket: false }) }
   for (const { type, source = '', target, place } of mounts) {
     // A socket can also be used through a read-only mount. A folder that Trellis copies has no sockets.
     if (type === 'bind' && spellings(source).some(path => isSocket(path) || (!place && hasSocket(path))))

@@ -1,5 +1,5 @@
-// A Compose project as `compose config` prints it, and the containers that it starts. Fields that are not declared here
-// are passed on unchanged. Pure.
+// A Compose project as `compose config` prints it, and the containers that it starts. Only the fields that Trellis
+// reads are declared here, and fields.ts lists all. Pure.
 import { required } from '../../../foundation/required.ts'
 import { secretsIn } from '../../../foundation/secrets/secret-fields.ts'
 import { compareNaturally, nodeNameFor } from '../../../testnet/selected.ts'
@@ -51,6 +51,9 @@ export interface ComposeService {
   readonly platform?: string
   readonly stop_signal?: string
   readonly stop_grace_period?: string
+  readonly pre_start?: readonly ComposeService[]
+  /** The service whose `pre_start` hook this one is (hooks.ts). */
+  readonly 'x-hook-of'?: string
 }
 
 interface Resource {
@@ -129,7 +132,15 @@ export const tmpfsPaths = ({ tmpfs = [], volumes = [] }: ComposeService): string
   ...volumes.flatMap(({ type, target }) => (type === 'tmpfs' ? target : [])),
 ]
 
-const imageOf = ({ name, services }: ComposeModel, service: string): string =>
+/** Returns the folder that a volume binds, if it is only another name for one. */
+export const boundFolder = ({ driver_opts: { device, o = '' } = {} }: Resource = {}): string | undefined =>
+  /\br?bind\b/.test(o) ? device : undefined
+
+export const replicasOf = ({ scale, deploy }: ComposeService): number => scale ?? deploy?.replicas ?? 1
+
+export const isHook = (written: ComposeService): boolean => written['x-hook-of'] !== undefined
+
+export const imageOf = ({ name, services }: ComposeModel, service: string): string =>
   services[service]?.image ?? `${name}-${service}`
 
 /** Returns the services that build an image. One with `scale: 0` may do so for others, and starts no container. */
@@ -161,9 +172,13 @@ export function composeMembers(
     return other ? ownerOf(other) : key
   }
   const taken = new Set(['supervisor', ...groups.map(({ name }) => name)])
-  const sorted = Object.entries(services).sort(([a], [b]) => compareNaturally(a, b))
+  // Hooks come last, so that they never change the names of the other members, or the volumes of their kept data.
+  const sorted = Object.entries(services).sort(
+    ([a, first], [b, second]) => Number(isHook(first)) - Number(isHook(second)) || compareNaturally(a, b),
+  )
   return sorted.flatMap(([service, written]) => {
-    const { scale = written.deploy?.replicas ?? 1, container_name, hostname } = written
+    const { container_name, hostname } = written
+    const scale = replicasOf(written)
     const image = imageOf(model, service)
     const isSetup = Object.values(services).some(
       ({ depends_on }) => depends_on?.[service]?.condition === 'service_completed_successfully',

@@ -4,7 +4,7 @@
 import { posix } from 'node:path'
 import type { TestnetGroup } from '../../../api/testnet/testnet.ts'
 import { required } from '../../../foundation/required.ts'
-import { type ComposeMember, type ComposeModel, type ComposeMount, tmpfsPaths } from './model.ts'
+import { boundFolder, type ComposeMember, type ComposeModel, type ComposeMount, isHook, tmpfsPaths } from './model.ts'
 import { type ComposeProblem, inService, refuseProject } from './problems.ts'
 
 /** Matches the paths that belong to the engine's machine and contain no data of the project. */
@@ -47,15 +47,20 @@ export function planMounts(
     const declared = imageVolumes(member).filter(path => !tmpfsPaths(member.written).includes(path))
     const inherited = volumes_from.flatMap(entry => {
       const [service, mode] = entry.split(':')
-      const theirs = members.filter(({ key }) => key === service).flatMap(mountsOf)
-      return theirs.map(mount => (mode === 'ro' ? { ...mount, read_only: true } : mount))
+      const owner = members.find(({ key }) => key === service)
+      return (owner ? mountsOf(owner) : []).map(mount => ({
+        ...mount,
+        ...(mode === 'ro' && { read_only: true }),
+        // An empty volume gets the files of its owner's image, even if this container is created first.
+        ...(mount.type === 'volume' && owner?.image !== member.image && { volume: { ...mount.volume, nocopy: true } }),
+      }))
     })
     const all: ComposeMount[] = [...declared.map(target => ({ type: 'volume', target })), ...inherited, ...volumes]
     return [...new Map(all.map(mount => [posix.resolve('/', mount.target), mount]))].map(([target, mount]) => {
       const { type, source = `${member.key}:${target}`, read_only, volume } = mount
       if (type !== 'volume') return { ...mount, target }
-      const { device, o = '' } = model.volumes?.[source]?.driver_opts ?? {}
-      return device && /\br?bind\b/.test(o)
+      const device = boundFolder(model.volumes?.[source])
+      return device
         ? { type: 'bind', source: posix.join(device, volume?.subpath ?? ''), target, read_only }
         : { ...mount, source, target }
     })
@@ -103,10 +108,11 @@ export type MountPlan = ReturnType<typeof planMounts>
 /** The place of each mount in Trellis' volumes, by `SERVICE:PATH`. */
 export type DataLayout = Readonly<Record<string, string>>
 
+/** Returns the layout of the data. Hooks are left out, because they do not run on kept data. */
 export const dataLayoutOf = ({ mounts }: MountPlan): DataLayout =>
   Object.fromEntries(
-    [...mounts].flatMap(([{ key }, own]) =>
-      own.flatMap(({ target, place }) => (place ? [[`${key}:${target}`, place]] : [])),
+    [...mounts].flatMap(([{ key, written }, own]) =>
+      own.flatMap(({ target, place }) => (place && !isHook(written) ? [[`${key}:${target}`, place]] : [])),
     ),
   )
 

@@ -6,7 +6,7 @@ import { listed } from '../../../foundation/text/listed.ts'
 import { LocalError } from '../../errors.ts'
 import { EngineAgent } from '../agent.ts'
 import { connectEngine, type Engine } from '../engine.ts'
-import { ownedLabels } from '../labels.ts'
+import { OWNER_LABEL, ownedLabels } from '../labels.ts'
 import { lastPrintedLines } from '../logs.ts'
 import { ensureImage, findImage } from '../pull.ts'
 import { engineFailure } from '../testnet-engine.ts'
@@ -14,7 +14,7 @@ import { toolkitImage } from '../toolkit.ts'
 import { TestnetVolumes } from '../volumes.ts'
 import { type ComposeFiles, type ComposeProject, OUTSIDE_ADVICE, readComposeProject, SHOWN_LINES } from './command.ts'
 import { bindSourceAt, composeMachine, createData } from './data.ts'
-import { deriveProject, type RunPlace } from './derive.ts'
+import { deriveBuilds, deriveProject, type RunPlace } from './derive.ts'
 import { isolationProblems } from './isolation.ts'
 import { type ComposeMember, type ComposeModel, composeMembers, fixedSubnets, imageBuilders } from './model.ts'
 import { type DataLayout, dataLayoutOf, movedData, planMounts } from './mounts.ts'
@@ -68,7 +68,7 @@ export async function prepareProject(
   }
   if (unbuilt.length > 0) {
     progress(`building ${unbuilt.join(', ')}`)
-    await run(['build', ...unbuilt], { env, signal })
+    await run(['build', ...unbuilt], { derived: deriveBuilds(model), env, signal })
   }
   const pulled = byImage.entries().map(async ([image, all]) => {
     const found = builders.some(it => it.image === image)
@@ -77,7 +77,8 @@ export async function prepareProject(
     return [image, await found] as const
   })
   const images = Object.fromEntries(await Promise.all(pulled))
-  const project = `trellis-${randomBytes(4).toString('hex')}`
+  // Compose replaces containers by the name of their project, so no other project may have this one.
+  const project = `trellis-${labels[OWNER_LABEL]}`
   const plan = planWith(model, members, images)
   const moved = kept ? movedData(kept, dataLayoutOf(plan)) : []
   if (moved.length > 0)
@@ -103,7 +104,8 @@ export function openProject(
   signal: AbortSignal,
 ) {
   const { docker, env } = engine
-  const list = () => docker.listContainers({ all: true, filters: { label: [`${PROJECT_LABEL}=${place.project}`] } })
+  const label = [`${PROJECT_LABEL}=${place.project}`, `${OWNER_LABEL}=${place.labels[OWNER_LABEL]}`]
+  const list = () => docker.listContainers({ all: true, filters: { label } })
   async function ids(): Promise<Map<string, string>> {
     const byService = new Map<string, string>()
     for (const { Id, Labels } of await list()) {
