@@ -2,7 +2,9 @@
 import { InvalidArgumentError, Option } from 'commander'
 import { Document, visit } from 'yaml'
 import { nearestOf } from '../api/parsing/explain.ts'
+import { writeTypedNumbers } from '../foundation/json/typed-number.ts'
 import { printable, printableJson } from '../foundation/text/printable.ts'
+import { exactYaml } from '../foundation/text/yaml-options.ts'
 
 export type Format = 'table' | 'wide' | 'json' | 'yaml' | 'name'
 
@@ -31,12 +33,12 @@ export function outputOption(formats: readonly Format[]): Option {
 
 /** Serializes a value as JSON or YAML. The text is printable, so the terminal gets the exact value. */
 export function encodeOutput(value: unknown, format: 'json' | 'yaml'): string {
-  return printableJson(format === 'json' ? JSON.stringify(value, null, 2) : yamlOf(value))
+  return printableJson(format === 'json' ? JSON.stringify(value, writeTypedNumbers, 2) : yamlOf(value))
 }
 
 /** Puts each text that needs escapes into double quotes, on one line, because only those can have them. */
 function yamlOf(value: unknown): string {
-  const document = new Document(value)
+  const document = new Document(value, exactYaml)
   visit(document, {
     Scalar(_, scalar) {
       if (typeof scalar.value !== 'string') return

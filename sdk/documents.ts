@@ -82,10 +82,13 @@ export function assertAlone({ metadata, others }: Testnet, what: string): void {
   )
 }
 
-/** Throws UsageError when a document has a namespace, because testnets on this machine have none. */
+/**
+ * Throws UsageError when a document has a namespace, because testnets on this machine have none. Helm and kubectl write
+ * `default` if nobody has chosen one.
+ */
 export function assertNoNamespace(...documents: readonly Resource[]): void {
   for (const { kind, metadata } of documents)
-    if (metadata.namespace !== undefined)
+    if ((metadata.namespace ?? 'default') !== 'default')
       throw new UsageError(
         `${kind} ${metadata.name} has \`metadata.namespace: ${metadata.namespace}\`, and testnets on this machine have no namespace`,
         'remove that line, or choose a cluster with --context',

@@ -72,11 +72,24 @@ const signatures: readonly (readonly [keyof typeof kinds, RegExp])[] = [
 /** Returns the kind of the file that begins with these bytes, or undefined if it is text of no known kind. */
 export function kindOfHead(head: Uint8Array): FileKind | undefined {
   const bytes = Array.from(head.subarray(0, 1_024), byte => String.fromCharCode(byte)).join('')
-  const [id] = signatures.find(([, pattern]) => pattern.test(bytes)) ?? []
-  if (id) return kind(id)
-  const text = new TextDecoder().decode(head.subarray(0, HEAD_BYTES))
-  return kindOfData(/^\s*\{/.test(text) ? jsonOutline(text) : yamlOutline(text))
+  return kindOfSignature(bytes) ?? kindOfText(new TextDecoder().decode(head.subarray(0, HEAD_BYTES)))
 }
+
+/** Returns the kind of a text, which may be cut off. */
+export function kindOfText(text: string): FileKind | undefined {
+  const head = text.slice(0, HEAD_BYTES)
+  return (
+    kindOfSignature(head.slice(0, 1_024)) ?? kindOfData(/^\s*\{/.test(head) ? jsonOutline(head) : yamlOutline(head))
+  )
+}
+
+function kindOfSignature(start: string): FileKind | undefined {
+  const [id] = signatures.find(([, pattern]) => pattern.test(start)) ?? []
+  return id && kind(id)
+}
+
+/** Tells whether a file of this kind consists of documents with an `apiVersion` and a `kind`. */
+export const isManifest = ({ id }: FileKind): boolean => ['testnet', 'experiment', 'preset', 'kubernetes'].includes(id)
 
 /** Returns the kind of a parsed YAML or JSON document. It looks only at the fields of the top level. */
 export function kindOfData(data: unknown): FileKind | undefined {

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest'
 import { parseResources } from '../../chaos/experiment/resources.ts'
 import { formatProblem, InputError } from './errors.ts'
 import { MAX_DOCUMENTS, MAX_INPUT_CHARS, MAX_PROBLEMS } from './parse.ts'
+import { MAX_KEYS } from './yaml-syntax.ts'
 
 const head = 'apiVersion: trellis.dev/v1alpha1\nkind: Testnet\nmetadata:\n  name: demo\n'
 const spec = `spec:
@@ -71,7 +72,7 @@ describe('invalid YAML', () => {
     [
       'a field twice',
       `${head}${spec}  seed: 1\n  seed: 2\n`,
-      /^demo\.yaml:13:3: is not valid YAML: .*; keep one of the two/,
+      /^demo\.yaml:13:3: spec: is not valid YAML: it has `seed` twice; keep one of the two/,
     ],
     ['an unknown tag', `${head}${spec}  seed: !secret x\n`, /^demo\.yaml:12:9: is not valid YAML: .*; remove the tag/],
     ['an alias of nothing', `${head}${spec}  seed: *nobody\n`, /nobody/],
@@ -79,9 +80,91 @@ describe('invalid YAML', () => {
     ['text', 'hello', /^demo\.yaml:1:1: expected an object/],
     ['nothing', '', /^demo\.yaml: is empty/],
     ['comments only', '# nothing\n---\n# still\n', /^demo\.yaml: is empty/],
-    ['bytes of something else', '\u0000\u0001\u0002', /^demo\.yaml:1:1: /],
+    ['bytes of something else', '\u0000\u0001\u0002', /^demo\.yaml: is binary data, not a Testnet/],
   ])('%s', (_name, text, expected) => {
     expect(lines(text)[0]).toMatch(expected)
+  })
+})
+
+describe('ordinary YAML', () => {
+  const read = (text: string) => parseResources(text, 'demo.yaml').map(({ value }) => value)
+  const clean = read(`${head}${spec}`)
+
+  test('merges mappings: own fields win, and then earlier ones', () => {
+    const groups = `spec:
+  groups:
+    - &boot { name: boot, role: bootstrap }
+    - name: miner
+      <<: [&miner { role: miner, count: 3 }, *boot, { count: 4 }]
+`
+    expect(read(`${head}${groups}`)).toEqual(clean)
+    expect(lines(`${head}${groups.replace('3', '0')}`)[0]).toMatch(/^demo\.yaml:9:41: spec\.groups\[1\]\.count: 0/)
+    expect(lines(`${head}${spec}  <<: 1\n`)[0]).toMatch(/^demo\.yaml:12:3: spec: `<<` merges only mappings/)
+  })
+  test('takes a carriage return alone for the end of a line', () => {
+    expect(read(`# a testnet\n${head}${spec}`.replaceAll('\n', '\r'))).toEqual(clean)
+  })
+  test.each([
+    ['after a colon', spec.replace('count: ', 'count:\u00a0'), '11:13'],
+    ['as indentation', spec.replace('      count', '\u00a0\u00a0    count'), '11:1'],
+    ['after a dash', spec.replace('- name: miner', '-\u00a0name: miner'), '9:6'],
+    ['after a value', spec.replace('count: 3', 'count: 3\u00a0'), '11:15'],
+  ])('names a no-break space %s', (_name, text, place) => {
+    expect(lines(`${head}${text}`)).toEqual([
+      expect.stringContaining(`demo.yaml:${place}: has a no-break space (U+00A0)`),
+    ])
+  })
+  test('leaves a no-break space in a text or a comment alone', () => {
+    const annotations = '  annotations: # \u00a0\n    a: 20\u00a0km\n    b: "\u00a0"\n    c: |\n      \u00a0x\n'
+    expect(read(`${head}${annotations}${spec}`)[0]?.metadata.annotations).toEqual({
+      a: '20\u00a0km',
+      b: '\u00a0',
+      c: '\u00a0x\n',
+    })
+  })
+
+  const service = 'apiVersion: v1\nkind: Service\nmetadata: { name: a, name: twice }\n'
+  const listOf = (...documents: string[]) =>
+    `apiVersion: v1\nkind: List\nitems:\n${documents.map(each => `- ${each.trimEnd().replaceAll('\n', '\n  ')}\n`).join('')}`
+  test('drops what a cluster has added', () => {
+    const added = '  uid: 0a5c\n  generation: 1\n  managedFields: [{ manager: kubectl }]\n  finalizers: [a]\n'
+    expect(read(`${head}${added}${spec}status: { phase: Running }\n`)).toEqual(clean)
+    const applied = `  annotations: { kubectl.kubernetes.io/last-applied-configuration: ${'x'.repeat(5_000)} }\n`
+    expect(read(`${head}${applied}${spec}`)[0]?.metadata.annotations).toEqual({})
+  })
+  test.each([
+    ['documents', `${`${service}---\n`.repeat(100)}${head}${spec}`],
+    ['items of a List', listOf(service, `${head}${spec}`)],
+  ])('skips the %s of other APIs', (_name, text) => {
+    expect(read(text)).toEqual(clean)
+    expect(parseResources(text, 'demo.yaml')[0]?.skipped[0]).toBe('Service')
+  })
+  test('places a problem within a List', () => {
+    expect(lines(listOf(`${head}${spec}  seed: {}`))[0]).toMatch(/^demo\.yaml:15:11: spec\.seed: /)
+  })
+  test.each([
+    ['trellis.dev/v1alpha1', 'Experiment'],
+    ['trellis.dev/v1', 'Testnet'],
+    ['trelis.dev/v1alpha1', 'Chaos'],
+    ['trellis.io/v1alpha1', 'Network'],
+    ['v1', 'TestNet'],
+    ['v1', 'ChaosExperimnet'],
+  ])('does not skip %s %s', (apiVersion, kind) => {
+    const other = `${head.replace('trellis.dev/v1alpha1', apiVersion).replace('Testnet', kind)}${spec}`
+    expect(lines(`${head}${spec}---\n${other}`)[0]).toMatch(/^demo\.yaml:1[34]:\d+: (kind|apiVersion): /)
+  })
+  test.each([
+    [
+      'services:\n  a: { image: !reset b }\n',
+      /is a Compose file, not a Testnet or a ChaosExperiment; `trellis init --from`/,
+    ],
+    [
+      `${service}---\napiVersion: apps/v1\nkind: StatefulSet\n`,
+      /is a Kubernetes manifest of kind StatefulSet, .*--pods/,
+    ],
+    ['{"line":1,"kind":"run"}\n{"line":2,"kind":"end"}\n', /is the journal of a run, .*`trellis chaos judge`/],
+  ])('names a file of another kind', (text, expected) => {
+    expect(lines(text)).toEqual([expect.stringMatching(expected)])
   })
 })
 
@@ -98,14 +181,38 @@ describe('bounds', () => {
         .fill(`*a${n - 1}`)
         .join(', ')}]\n`
     const bomb = `a0: &a0 [x]\n${Array.from({ length: 9 }, (_, n) => level(n + 1)).join('')}`
-    expect(lines(bomb)[0]).toMatch(/aliases cannot be expanded.*; write the repeated part out/)
+    expect(lines(bomb)[0]).toMatch(/^demo\.yaml:7:\d+: .*aliases and merges repeat more than 1000000 values/)
+  })
+  const keys = (count: number) => Array.from({ length: count }, (_, n) => `k${n}: 1`)
+  test.each([
+    ['keys', keys(MAX_KEYS + 2).join('\n'), /^demo\.yaml:3000\d:\d+: has a mapping with more than 30000 keys/],
+    ['keys in braces', `{${keys(MAX_KEYS + 1).join()}}`, /^demo\.yaml:1:\d+: has a mapping with more than 30000/],
+    ['empty documents', '---\n'.repeat(100_000), /^demo\.yaml:2001:\d+: has more than 2000 documents/],
+    ['merges', `${'{<<: '.repeat(500)}{${keys(5_000).join()}}${'}'.repeat(500)}`, /aliases and merges repeat more/],
+    ['repeated text', `a: &a ${'x'.repeat(500_000)}\nb: [${'*a,'.repeat(40)}]`, /:2:\d+: .* 16777216 characters/],
+    [
+      'levels through an alias',
+      `a: &a ${'['.repeat(600)}${']'.repeat(600)}\nb: ${'['.repeat(600)}*a${']'.repeat(600)}`,
+      /:2:604: .*nested more than 1000/,
+    ],
+  ])('too many %s', (_name, text, expected) => {
+    expect(lines(text)).toEqual([expect.stringMatching(expected)])
+  })
+  test('thousands of problems are not all explained', () => {
+    expect(lines(`${head}${spec}  ${keys(20_000).join('\n  ')}`).at(-1)).toMatch(/has at least 900 more problems/)
+  })
+  test.each([
+    ['a value', 'seed: &x {a: [*x]}'],
+    ['a merge', 'seed: &x {<<: *x}'],
+  ])('an alias that contains itself, as %s', (_name, field) => {
+    expect(lines(`${head}${spec}  ${field}\n`)[0]).toMatch(/^demo\.yaml:12:\d+: .*the alias \*x contains itself/)
   })
   test.each([
     ['brackets', '['.repeat(20_000)],
     ['dashes', '- '.repeat(20_000)],
     ['question marks', '? '.repeat(20_000)],
   ])('nesting by %s', (_name, text) => {
-    expect(lines(text)[0]).toMatch(/^demo\.yaml:\d+:\d+: /)
+    expect(lines(text)[0]).toMatch(/^demo\.yaml:1:\d+: is nested more than 1000 levels deep/)
   })
   test('more problems than are listed', () => {
     const fields = Array.from({ length: MAX_PROBLEMS + 7 }, (_, n) => `  field${n}: 1\n`).join('')

@@ -1,20 +1,22 @@
 // Parses the text of a file into typed documents, or reports all their problems at once.
-import { type Document, isScalar, LineCounter, parseAllDocuments, type YAMLError } from 'yaml'
 import type { z } from 'zod'
 import { formatPath, formatProblem, InputError, type Path, type Problem, type RuleViolation } from './errors.ts'
 import { didYouMean, explain, type FieldHint } from './explain.ts'
+import { type FileKind, isManifest, kindOfData, kindOfText } from './file-kind.ts'
+import { foreignKindOf, objectsIn, withoutServerFields } from './kubernetes-output.ts'
 import { API_VERSION } from './metadata.ts'
-import { placeOf } from './yaml-place.ts'
+import { DataReader } from './yaml-data.ts'
+import { offsetsIn } from './yaml-place.ts'
+import { parseYaml } from './yaml-syntax.ts'
 
-/** A file larger than this is refused before it is read as YAML. */
-export const MAX_INPUT_CHARS = 1_048_576
+export { MAX_INPUT_CHARS } from './yaml-syntax.ts'
+
+/** A file may have this many documents for Trellis. */
 export const MAX_DOCUMENTS = 64
-/** Only this many syntax errors of a document are reported, because later ones mostly follow from the first. */
-const MAX_SYNTAX_PROBLEMS = 3
-/** Aliases are expanded at most this often in all, which stops an alias bomb. */
-const MAX_ALIAS_EXPANSIONS = 100
 /** Further problems are counted, not listed. */
 export const MAX_PROBLEMS = 100
+/** Of a document's issues with its schema, only this many are explained, because each takes a search for a fix. */
+const MAX_EXPLAINED = 1_000
 
 /** A kind of document: its schema, and the rules that a schema cannot express. */
 export interface Kind<T> {
@@ -44,6 +46,8 @@ export interface ParsedDocument<T> {
   readonly plain: object
   /** The document as written, without its presets. */
   readonly unresolved: object
+  /** The kinds of the file's documents that were skipped, because they are objects of other APIs. */
+  readonly skipped: readonly string[]
   /** The violation as a problem with its place in the file. */
   problem(violation: RuleViolation): Problem
 }
@@ -54,58 +58,78 @@ export interface ParsedDocument<T> {
  */
 export function parseDocuments<T>(text: string, file: string, kinds: readonly Kind<T>[]): ParsedDocument<T>[] {
   const whole = (message: string, fix: string): InputError => new InputError([{ file, path: '', message, fix }])
-  if (text.length > MAX_INPUT_CHARS)
-    throw whole(`has ${text.length} characters, more than ${MAX_INPUT_CHARS}`, 'split it into several files')
-  const lines = new LineCounter()
-  const documents = [
-    ...parseAllDocuments(text, { lineCounter: lines, prettyErrors: false, logLevel: 'error' }),
-  ] as Document[]
-  if (documents.length > MAX_DOCUMENTS)
-    throw whole(`has ${documents.length} documents, more than ${MAX_DOCUMENTS}`, 'split it into several files')
+  const names = kinds.map(({ kind }) => kind)
+  const wanted = `a ${names.join(' or a ')}`
+  const wrongKind = ({ name, use = `name a file with ${wanted}` }: FileKind): InputError =>
+    whole(`is ${name}, not ${wanted}`, use)
+  const fileKind = kindOfText(text)
+  if (fileKind && !isManifest(fileKind)) throw wrongKind(fileKind)
+  const found = objectsOf(text, file)
+  const skipped = found.flatMap(({ data }) => foreignKindOf(data) ?? [])
+  const objects = found.filter(({ data }) => foreignKindOf(data) === undefined)
+  if (objects.length > MAX_DOCUMENTS)
+    throw whole(`has ${objects.length} documents, more than ${MAX_DOCUMENTS}`, 'split it into several files')
+  if (objects.length === 0) {
+    const workload = found.find(({ data }) => /^(StatefulSet|Deployment)$/.test(String(foreignKindOf(data))))
+    const foreign = kindOfData((workload ?? found[0])?.data)
+    throw foreign ? wrongKind(foreign) : whole('is empty', `describe one of ${names.join(', ')}`)
+  }
 
-  const problems: Problem[] = []
+  let problems: Problem[] = []
   const parsed: ParsedDocument<T>[] = []
-  for (const document of documents) {
-    const problem = ({ path, message, fix, atKey }: RuleViolation): Problem => ({
-      file,
-      ...placeOf(document, lines, path, atKey),
-      path: formatPath(path),
-      message,
-      fix,
-    })
-    if (document.errors.length + document.warnings.length > 0) {
-      const errors = [...document.errors, ...document.warnings].slice(0, MAX_SYNTAX_PROBLEMS)
-      problems.push(...errors.map(error => syntaxProblem(error, file, lines)))
+  for (const { data, mistakes, problem } of objects) {
+    if (mistakes.length > 0) {
+      problems = problems.concat(mistakes)
       continue
     }
-    if (document.contents === null || (isScalar(document.contents) && document.contents.value === null)) continue
-    const { resolution, ...result } = parseOne(document, kinds)
+    const { resolution, ...result } = parseOne(data, kinds)
     const placed = (violation: RuleViolation): Problem => resolution?.problem(violation) ?? problem(violation)
-    if ('violations' in result) problems.push(...result.violations.map(placed))
-    else parsed.push({ ...result, problem: placed })
+    if ('violations' in result) problems = problems.concat(result.violations.slice(0, MAX_EXPLAINED).map(placed))
+    else parsed.push({ ...result, skipped, problem: placed })
+    if (problems.length >= MAX_EXPLAINED) break
   }
   if (problems.length > 0) throw new InputError(bounded(problems, file))
-  if (parsed.length === 0) throw whole('is empty', `describe one of ${kinds.map(({ kind }) => kind).join(', ')}`)
   return parsed
 }
 
-/** Finds the kind of one YAML document, resolves the files that it names, and checks it. */
+/** A document of a file, or an item of its `List`. */
+interface FileObject {
+  readonly data: unknown
+  /** The keys and values that cannot be read. */
+  readonly mistakes: readonly Problem[]
+  problem(violation: RuleViolation): Problem
+}
+
+/** Returns the objects of a file, without its empty documents. @throws InputError */
+export function objectsOf(text: string, file: string): FileObject[] {
+  const yaml = parseYaml(text, file)
+  const reader = new DataReader(yaml)
+  return yaml.documents.flatMap(document => {
+    const { data, problems, resolve } = reader.read(document)
+    if (data === null) return []
+    const offsetOf = offsetsIn(document, resolve)
+    return objectsIn(data).map(({ path: start, data }) => ({
+      data,
+      mistakes: problems.filter(({ path }) => path.startsWith(formatPath(start))),
+      problem: ({ path, message, fix, atKey }) => ({
+        ...yaml.problemAt(offsetOf([...start, ...path], atKey), message, fix),
+        path: formatPath(path),
+      }),
+    }))
+  })
+}
+
+/** Finds the kind of one object, resolves the files that it names, and checks it. */
 function parseOne<T>(
-  document: Document,
+  data: unknown,
   kinds: readonly Kind<T>[],
-): (Omit<ParsedDocument<T>, 'problem'> | { violations: RuleViolation[] }) & {
+): (Omit<ParsedDocument<T>, 'problem' | 'skipped'> | { violations: RuleViolation[] }) & {
   resolution?: Resolution | undefined
 } {
   const violation = (path: Path, message: string, fix: string, atKey = false): { violations: RuleViolation[] } => ({
     violations: [{ path, message, fix, atKey }],
   })
-  let plain: unknown
-  try {
-    plain = document.toJS({ maxAliasCount: MAX_ALIAS_EXPANSIONS })
-  } catch (error) {
-    return violation([], `its aliases cannot be expanded: ${(error as Error).message}`, 'write the repeated part out')
-  }
-  if (typeof plain !== 'object' || plain === null || Array.isArray(plain)) {
+  if (typeof data !== 'object' || data === null || Array.isArray(data)) {
     return violation(
       [],
       'expected an object with apiVersion, kind, metadata and spec',
@@ -113,20 +137,20 @@ function parseOne<T>(
     )
   }
   const names = kinds.map(({ kind }) => kind)
-  const head = plain as { kind?: unknown }
-  const kind = kinds.find(candidate => candidate.kind === head.kind)
+  const plain = withoutServerFields(data as Record<string, unknown>)
+  const kind = kinds.find(candidate => candidate.kind === plain.kind)
   if (!kind) {
-    if (head.kind === undefined) return violation(['kind'], 'is missing', `add \`kind: ${names[0]}\``)
-    if (head.kind === 'Preset' || names.includes('Preset'))
+    if (plain.kind === undefined) return violation(['kind'], 'is missing', `add \`kind: ${names[0]}\``)
+    if (plain.kind === 'Preset' || names.includes('Preset'))
       return violation(
         ['kind'],
-        `a ${head.kind} does not belong here`,
+        `a ${plain.kind} does not belong here`,
         "a Testnet names a Preset, in a group's `client.from`",
       )
     return violation(
       ['kind'],
-      `${JSON.stringify(head.kind)} is not a kind of ${API_VERSION}`,
-      didYouMean(String(head.kind), names) ?? `choose one of ${names.join(', ')}`,
+      `${JSON.stringify(plain.kind)} is not a kind of ${API_VERSION}`,
+      didYouMean(String(plain.kind), names) ?? `choose one of ${names.join(', ')}`,
     )
   }
   const resolution = kind.resolve?.(plain)
@@ -146,29 +170,19 @@ export function checkPlain<T>(
   const { success, data, error } = schema.safeParse(plain)
   const violations = success
     ? (check?.(data) ?? [])
-    : error.issues.flatMap(issue => explain(issue, schema, plain, hint))
+    : firstIssues(error.issues).flatMap(issue => explain(issue, schema, plain, hint))
   return success && violations.length === 0 ? { value: data } : { violations }
 }
 
-const syntaxFixes: Readonly<Record<string, string>> = {
-  TAB_AS_INDENT: 'indent with spaces',
-  DUPLICATE_KEY: 'keep one of the two',
-  BAD_INDENT: 'align it with the fields beside it',
-  MISSING_CHAR: 'close the quote or bracket',
-  TAG_RESOLVE_FAILED: 'remove the tag',
-}
-
-function syntaxProblem({ code, message, pos }: YAMLError, file: string, lines: LineCounter): Problem {
-  const { line, col } = lines.linePos(pos[0])
-  return {
-    file,
-    line,
-    column: col,
-    path: '',
-    message: `is not valid YAML: ${message}`,
-    fix: syntaxFixes[code] ?? 'check quotes, colons and indentation there',
-  }
-}
+/** Returns the issues that are explained. Each unknown field counts as one. */
+const firstIssues = (issues: readonly z.core.$ZodIssue[]): z.core.$ZodIssue[] =>
+  issues
+    .values()
+    .flatMap((issue): z.core.$ZodIssue[] =>
+      issue.code === 'unrecognized_keys' ? issue.keys.map(key => ({ ...issue, keys: [key] })) : [issue],
+    )
+    .take(MAX_EXPLAINED)
+    .toArray()
 
 /** Returns the distinct problems in the order of the file. Those beyond `MAX_PROBLEMS` are only counted. */
 function bounded(problems: readonly Problem[], file: string): Problem[] {
@@ -178,13 +192,8 @@ function bounded(problems: readonly Problem[], file: string): Problem[] {
     (a, b) => (a.line ?? 0) - (b.line ?? 0) || (a.column ?? 0) - (b.column ?? 0),
   )
   if (sorted.length <= MAX_PROBLEMS) return sorted
-  return [
-    ...sorted.slice(0, MAX_PROBLEMS),
-    {
-      file,
-      path: '',
-      message: `has ${sorted.length - MAX_PROBLEMS} more ${sorted.length - MAX_PROBLEMS === 1 ? 'problem' : 'problems'}`,
-      fix: 'fix these first',
-    },
-  ]
+  const more = sorted.length - MAX_PROBLEMS
+  const count = problems.length >= MAX_EXPLAINED ? `at least ${more}` : more
+  const message = `has ${count} more ${more === 1 ? 'problem' : 'problems'}`
+  return [...sorted.slice(0, MAX_PROBLEMS), { file, path: '', message, fix: 'fix these first' }]
 }

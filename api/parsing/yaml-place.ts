@@ -1,41 +1,53 @@
-// Finds the line and column of a field in a YAML document.
-import { type Document, isAlias, isMap, isScalar, isSeq, type LineCounter, type Node } from 'yaml'
+// Finds where a field stands in the text of a YAML document.
+import { type Document, isMap, isScalar, isSeq, type Node, type Pair, type YAMLMap } from 'yaml'
 import type { Path } from './errors.ts'
+import { isMergeKey, keyText, type YamlData } from './yaml-data.ts'
 
-export interface Place {
-  /** Lines and columns are counted from 1. */
-  readonly line: number
-  readonly column: number
-}
+/** Returns the offset of the value at `path`, or with `atKey` of the field's name. */
+export type OffsetFinder = (path: Path, atKey?: boolean) => number
 
-/**
- * Returns the place of the value at `path`, or with `atKey` of the field's name. For a missing field it returns the
- * place of the nearest parent.
- */
-export function placeOf(document: Document, lines: LineCounter, path: Path, atKey = false): Place {
-  const resolve = (node: unknown): Node | undefined =>
-    isAlias(node) ? (node.resolve(document) ?? undefined) : ((node as Node | null) ?? undefined)
-  let node = resolve(document.contents)
-  let offset = node?.range?.[0] ?? document.range?.[0] ?? 0
-  for (const [index, part] of path.entries()) {
-    const last = index === path.length - 1
-    let found: unknown
-    if (isMap(node)) {
-      const pair = node.items.find(({ key }) => (isScalar(key) ? String(key.value) : String(key)) === String(part))
-      const key = pair?.key as Node | undefined
-      // An empty value has no text: use the place of its key.
-      const target = (last && atKey) || !pair?.value || isEmpty(pair.value) ? key : (pair.value as Node)
-      if (target?.range) offset = target.range[0]
-      found = pair?.value
-    } else if (isSeq(node)) {
-      found = node.items[Number(part)]
-      offset = (found as Node | undefined)?.range?.[0] ?? offset
+/** Returns the finder for a document. For a missing field, it gives the offset of the nearest parent. */
+export function offsetsIn(document: Document, resolve: YamlData['resolve']): OffsetFinder {
+  const indexes = new Map<YAMLMap, Map<string, Pair>>()
+  /** Returns the pairs of a mapping by their names, with those that it merges. */
+  const pairsOf = (map: YAMLMap): Map<string, Pair> => {
+    const known = indexes.get(map)
+    if (known) return known
+    const pairs = new Map<string, Pair>()
+    for (const pair of map.items) {
+      if (!isMergeKey(pair.key)) {
+        pairs.set(keyText(resolve(pair.key)), pair)
+        continue
+      }
+      const merged = resolve(pair.value)
+      for (const source of (isSeq(merged) ? merged.items.map(resolve) : [merged]).filter(isMap))
+        for (const [name, each] of pairsOf(source)) if (!pairs.has(name)) pairs.set(name, each)
     }
-    if (!found) break
-    node = resolve(found)
+    indexes.set(map, pairs)
+    return pairs
   }
-  const { line, col } = lines.linePos(offset)
-  return { line: Math.max(line, 1), column: Math.max(col, 1) }
+  return (path, atKey = false) => {
+    let node = resolve(document.contents)
+    let offset = startOf(node) ?? document.range?.[0] ?? 0
+    for (const [index, part] of path.entries()) {
+      let found: unknown
+      if (isMap(node)) {
+        const pair = pairsOf(node).get(String(part))
+        found = pair?.value
+        // An empty value has no text: use the place of its key.
+        const isAtKey = (atKey && index === path.length - 1) || !found || isEmpty(found)
+        offset = startOf(isAtKey ? pair?.key : found) ?? offset
+      } else if (isSeq(node)) {
+        found = node.items[Number(part)]
+        offset = startOf(found) ?? offset
+      }
+      if (!found) break
+      node = resolve(found)
+    }
+    return offset
+  }
 }
+
+const startOf = (node: unknown): number | undefined => (node as Node | null | undefined)?.range?.[0]
 
 const isEmpty = (node: unknown): boolean => isScalar(node) && node.value === null && node.source === ''

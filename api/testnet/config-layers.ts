@@ -2,6 +2,8 @@
 // keys. If every node's configuration were stored in full, the copies of the genesis alone would fill a cluster's
 // database. The code is pure.
 
+import { isLargeInteger } from '../../foundation/json/exact-json.ts'
+
 /** Some of the fields of a configuration. */
 export type ConfigLayer = Readonly<Record<string, unknown>>
 
@@ -127,4 +129,4 @@ function fieldsNotIn(value: ConfigLayer, below: ConfigLayer): ConfigLayer {
 }
 
 const isObject = (value: unknown): value is ConfigLayer =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
+  typeof value === 'object' && value !== null && !Array.isArray(value) && !isLargeInteger(value)

@@ -17,6 +17,7 @@ import {
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import { plural } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
+import { exactYaml } from '../../foundation/text/yaml-options.ts'
 import type { WrittenDraft } from '../faults/transactions/action.ts'
 import { isSent } from '../model/drafts.ts'
 import { acceptedClause, gapSentence } from '../verdict/gaps.ts'
@@ -44,7 +45,8 @@ function listText(drafts: readonly WrittenDraft[]): string {
 /** Returns `pause-2: on miner-0 for 5s at 3s`, or the like. */
 function faultText(fault: WrittenFault): string {
   const { name, stage, at, when, duration, repeat, select, ...action } = fault
-  const inline = (value: unknown): string => stringify(value, { collectionStyle: 'flow', lineWidth: 0 }).trim()
+  const inline = (value: unknown): string =>
+    stringify(value, { ...exactYaml, collectionStyle: 'flow', lineWidth: 0 }).trim()
   const [[kind, fields] = []] = Object.entries(action)
   const drafts = draftsOf(fault)
   const details = drafts.length > 0 ? listText(drafts) : Object.keys(fields ?? {}).length > 0 && inline(fields)

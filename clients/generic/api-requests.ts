@@ -1,8 +1,9 @@
 // Sends the requests that a testnet's file describes (docs/guides/json-apis.md).
 import { type ApiRequest, isExpression, mappedUrl } from '../../api/client/client-api.ts'
 import { fill } from '../../api/client/placeholders.ts'
-import { parseExactJson } from '../../foundation/json/exact-json.ts'
+import { parseExactJson, rawJSON } from '../../foundation/json/exact-json.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
+import { typedDigits } from '../../foundation/json/typed-number.ts'
 import { type ApiClient, type ApiTarget, apiTargetOf } from '../observer/api-target.ts'
 import { ContractError } from '../observer/contract-error.ts'
 import { exchangeText, shownJson } from '../observer/json-request.ts'
@@ -81,6 +82,8 @@ export class ApiRequests {
         if (result === undefined) throw wrongExpression(evaluation, 'gave nothing')
         return result
       }
+      const digits = typedDigits(value)
+      if (digits !== undefined) return rawJSON(digits)
       if (typeof value === 'string')
         return fill(value, name => (Object.hasOwn(variables, name) ? encode(String(variables[name])) : undefined))
       if (typeof value !== 'object' || value === null) return value

@@ -1,20 +1,35 @@
 // Turns the documents of a preset, and the changes of `client.files`, into the texts of files. Pure.
 
 import { parse, stringify } from 'smol-toml'
+import { isMap, parseDocument, stringify as stringifyYaml, type YAMLMap } from 'yaml'
+import { formatOfFile } from '../../api/client/file-formats.ts'
 import { mergeLayers } from '../../api/testnet/config-layers.ts'
 import { rawJSON } from '../../foundation/json/exact-json.ts'
+import { typedDigits, writeTypedNumbers } from '../../foundation/json/typed-number.ts'
 import { required } from '../../foundation/required.ts'
+import { exactYaml } from '../../foundation/text/yaml-options.ts'
 import type { Fields } from './client.ts'
 
-/** Returns the text of a file: JSON, TOML or `name=value` lines (`.conf`), by the end of its name. */
+/** Returns the text of a file: JSON, TOML, YAML or `name=value` lines (`.conf`), by the end of its name. */
 export function renderFile(path: string, fields: Fields): string {
-  if (path.endsWith('.toml')) return stringify(fields)
-  if (!path.endsWith('.conf')) return `${JSON.stringify(fields, null, 2)}\n`
-  // A name with several values has a line for each.
-  return Object.entries(fields)
-    .flatMap(([name, value]) => [value].flat().map(each => `${name}=${each}\n`))
-    .join('')
+  switch (formatOfFile(path)) {
+    case 'toml':
+      return withTypedNumbers(stringify(fields))
+    case 'yaml':
+      return stringifyYaml(fields, { ...exactYaml, aliasDuplicateObjects: false, lineWidth: 0 })
+    case 'conf':
+      // A name with several values has a line for each.
+      return Object.entries(fields)
+        .flatMap(([name, value]) => [value].flat().map(each => `${name}=${typedDigits(each) ?? each}\n`))
+        .join('')
+    default:
+      return `${JSON.stringify(fields, writeTypedNumbers, 2)}\n`
+  }
 }
+
+/** The TOML library writes a typed number as a text in quotes. This puts its digits in that place. */
+const withTypedNumbers = (toml: string): string =>
+  toml.replace(/"((?:[^"\\]|\\.)*)"/g, (quoted, text: string) => typedDigits(text) ?? quoted)
 
 /** Returns the text of each file, with what the changes replace or add. */
 export function renderFiles(
@@ -28,12 +43,37 @@ export function renderFiles(
 
 /** Returns the text of a file that a program wrote, with these fields changed. @throws the parser's error */
 export function patchFile(path: string, text: string, change: Fields): string {
-  // The new lines are appended. If a name occurs twice, a program takes either its last value or all of them.
-  if (path.endsWith('.conf')) return `${text}\n${renderFile(path, change)}`
-  const fields = path.endsWith('.toml') ? parse(text, { integersAsBigInt: true }) : parseKeepingNumbers(text)
-  const merged = mergeLayers(fields, change)
-  if (path.endsWith('.toml')) return stringify(withBigIntegers(merged, change) as Fields, { numbersAsFloat: true })
-  return renderFile(path, merged)
+  switch (formatOfFile(path)) {
+    case 'conf':
+      // The new lines are appended. If a name occurs twice, a program takes either its last value or all of them.
+      return `${text}\n${renderFile(path, change)}`
+    case 'toml': {
+      const merged = mergeLayers(parse(text, { integersAsBigInt: true }), change)
+      return withTypedNumbers(stringify(withBigIntegers(merged, change) as Fields, { numbersAsFloat: true }))
+    }
+    case 'yaml':
+      return patchYaml(text, renderFile(path, change))
+    default:
+      return renderFile(path, mergeLayers(parseKeepingNumbers(text), change))
+  }
+}
+
+/** Merges one YAML text into another. With the schema `failsafe` all values are texts, so each keeps its spelling. */
+function patchYaml(text: string, change: string): string {
+  const document = parseDocument(text, { schema: 'failsafe' })
+  const [error] = document.errors
+  if (error) throw error
+  const merge = (below: YAMLMap, above: YAMLMap): void => {
+    for (const pair of above.items) {
+      const old = below.get(pair.key, true)
+      if (isMap(old) && isMap(pair.value)) merge(old, pair.value)
+      else below.set(pair.key, pair.value)
+    }
+  }
+  const { contents } = parseDocument(change, { schema: 'failsafe' })
+  if (!isMap(document.contents) || !isMap(contents)) throw new Error('it is not a mapping')
+  merge(document.contents, contents)
+  return document.toString({ lineWidth: 0 })
 }
 
 /**
@@ -60,10 +100,10 @@ function withBigIntegers(value: unknown, change: unknown): unknown {
   )
 }
 
-/** Parses JSON whose numbers may have more digits than a double keeps, as the balances of a genesis do. */
+/** Parses JSON so that each number is written again as it was, such as a balance that no double can hold. */
 export const parseKeepingNumbers = (text: string): Fields =>
-  JSON.parse(text, (_, value, context?: { source?: string }) =>
-    typeof value === 'number' && !Number.isSafeInteger(value)
-      ? rawJSON(required(context?.source, 'the source text of a number'))
-      : value,
-  )
+  JSON.parse(text, (_, value, context?: { source?: string }) => {
+    if (typeof value !== 'number') return value
+    const source = required(context?.source, 'the source text of a number')
+    return source === String(value) ? value : rawJSON(source)
+  })

@@ -9,6 +9,7 @@ import type { LogLine } from '../../api/observing/log-line.ts'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import { REDACTED } from '../../foundation/secrets/redaction.ts'
 import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
+import { exactYaml } from '../../foundation/text/yaml-options.ts'
 import type { Driver, DumpSource } from '../driver.ts'
 import { runFiles, writeLogs } from '../run-folder/files.ts'
 import { keysOfTestnet, RunSecrets, secretSeedOf } from '../run-folder/secrets.ts'
@@ -98,5 +99,5 @@ function encode(path: string, value: unknown): string {
     return field === 'seed' ? REDACTED : inner
   }
   const json = JSON.stringify(value, replacer, 2)
-  return path.endsWith('.yaml') ? stringify(JSON.parse(json)) : `${json}\n`
+  return path.endsWith('.yaml') ? stringify(JSON.parse(json), exactYaml) : `${json}\n`
 }

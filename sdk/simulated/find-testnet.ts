@@ -1,8 +1,8 @@
 // Finds the Testnet that a simulated experiment names. That testnet need not be running.
 import { globSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { isDocument, parseAllDocuments } from 'yaml'
-import { MAX_INPUT_CHARS } from '../../api/parsing/parse.ts'
+import { valueAt } from '../../api/parsing/explain.ts'
+import { objectsOf } from '../../api/parsing/parse.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { rootOfStateFolders } from '../../local/state/state-folder.ts'
 import { findTestnet } from '../../local/state/testnets.ts'
@@ -30,15 +30,12 @@ export function findSimulatedTestnet(name: string, file: string, env: NodeJS.Pro
 
 /** Tells whether the file declares the named Testnet. An unreadable file gives false, because it may be unrelated. */
 function declares(file: string, name: string): boolean {
-  let text: string
   try {
-    text = readFileSync(file, 'utf8')
+    const text = readFileSync(file, 'utf8')
+    const isNamed = ({ data }: { data: unknown }): boolean =>
+      valueAt(data, ['kind']) === 'Testnet' && valueAt(data, ['metadata', 'name']) === name
+    return text.includes(name) && objectsOf(text, file).some(isNamed)
   } catch {
     return false
   }
-  if (!text.includes(name) || text.length > MAX_INPUT_CHARS) return false
-  return parseAllDocuments(text).some(document => {
-    if (!isDocument(document) || document.errors.length > 0) return false
-    return document.get('kind') === 'Testnet' && document.getIn(['metadata', 'name']) === name
-  })
 }

@@ -6,6 +6,7 @@ import { bech32 } from '@scure/base'
 import { z } from 'zod'
 import { mergeLayers } from '../../../api/testnet/config-layers.ts'
 import { required } from '../../../foundation/required.ts'
+import { parseKeepingNumbers } from '../../presets/files.ts'
 import { SetupError } from '../../setup/error.ts'
 import type { CosmosGenesis } from './genesis.ts'
 
@@ -165,7 +166,7 @@ function withConsensusAddresses(modules: object, renamed: ReadonlyMap<string, st
     const bytes = renamed.get(bech32.fromWords(words).toHex())
     return bytes ? bech32.encodeFromBytes(prefix, Uint8Array.fromHex(bytes)) : old
   })
-  return JSON.parse(text)
+  return parseKeepingNumbers(text)
 }
 
 const bytesOf = (address: string): string => bech32.decodeToBytes(address).bytes.toHex()

@@ -7,6 +7,7 @@ import { basename, join } from 'node:path'
 import pLimit from 'p-limit'
 import { DEVELOPER_MNEMONIC } from '../../../api/access.ts'
 import type { ConfigLayer } from '../../../api/testnet/config-layers.ts'
+import { writeTypedNumbers } from '../../../foundation/json/typed-number.ts'
 import { required } from '../../../foundation/required.ts'
 import { parseKeepingNumbers, patchFile } from '../../presets/files.ts'
 import { SetupError } from '../../setup/error.ts'
@@ -72,7 +73,8 @@ export const setUpCosmos: Recipe = async parts => {
     ...ownKeys.map(cosmosPublicKey),
   ]
   const usual = await initial
-  const changed = changedGenesis(exported || usual, { ...input, fields: settings.genesis ?? {} })
+  const fields = parseKeepingNumbers(JSON.stringify(settings.genesis ?? {}, writeTypedNumbers))
+  const changed = changedGenesis(exported || usual, { ...input, fields })
   const appConfig = readFileSync(path(APP_FILE), 'utf8')
   const evmDenom = evmDenomOf(changed, appConfig)
   const minimumPrices = settings.gasPrice ?? MINIMUM_PRICES.exec(appConfig)?.[1] ?? ''
@@ -170,7 +172,7 @@ async function init({ program, folder, run }: RecipeParts, chainId: string): Pro
   const missing = [GENESIS_FILE, APP_FILE].find(file => !existsSync(join(folder, file)))
   if (missing) throw refusal(`its command \`init\` wrote no ${missing}`)
   try {
-    return JSON.parse(readFileSync(join(folder, GENESIS_FILE), 'utf8'))
+    return parseKeepingNumbers(readFileSync(join(folder, GENESIS_FILE), 'utf8'))
   } catch (error) {
     throw refusal(`its genesis is not JSON: ${(error as Error).message}`)
   }
