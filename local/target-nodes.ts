@@ -11,8 +11,9 @@ import type { Exec } from '../foundation/process/exec.ts'
 import { otherArguments } from './other-arguments.ts'
 import { lacksAfterUpgrade } from './state/changed-releases.ts'
 import { tailLog } from './state/log-file.ts'
+import { readNodeConfig } from './state/node-config.ts'
 import type { NodeRecord, TestnetRecord } from './state/record.ts'
-import { nodeConfigFile, nodeLogFile, readJson } from './state/state-folder.ts'
+import { nodeLogFile } from './state/state-folder.ts'
 import { controlNode } from './supervisor/control-client.ts'
 
 interface RunningTestnet {
@@ -67,7 +68,7 @@ const endpointOf = (folder: string, { name, address }: NodeRecord): NodeEndpoint
   name,
   statusUrl: `http://${address.host}:${address.http}`,
   adminUrl: `http://${address.host}:${address.admin}`,
-  adminToken: (readJson(nodeConfigFile(folder, name)) as SidecarConfig | undefined)?.adminToken,
+  adminToken: (readNodeConfig(folder, name) as SidecarConfig | undefined)?.adminToken,
 })
 
 /** Returns the `Exec` of an attached container. That has no node supervisor, so its engine runs the commands. */

@@ -1,9 +1,11 @@
 // Reads the configuration of a node process: one file, or several layers. Later layers override earlier ones.
+
 import { readFile } from 'node:fs/promises'
 import { parseArgs } from 'node:util'
 import type { z } from 'zod'
 import { type ConfigLayer, mergeLayers } from '../api/testnet/config-layers.ts'
 import { CannotRunError } from '../foundation/cannot-run-error.ts'
+import { StoredFormat } from '../foundation/stored-format.ts'
 
 /** A node's configuration is at most this long, all files together; 4,096 validators and 65,536 accounts fit. */
 const MAX_CONFIG_BYTES = 16 * 1024 * 1024
@@ -17,6 +19,8 @@ export class ConfigError extends CannotRunError {
   override readonly name = 'ConfigError'
 }
 
+export const nodeConfigFormat = new StoredFormat({ name: 'node configuration' })
+
 /** A file and its content. */
 export interface ConfigFile {
   readonly file: string
@@ -25,7 +29,7 @@ export interface ConfigFile {
 
 /**
  * Reads the files, each of which is one layer.
- * @throws ConfigError if a file cannot be read or does not contain a JSON object.
+ * @throws ConfigError if a file cannot be read or does not contain a JSON object, or NewerFormatError.
  */
 export async function readLayers(files: readonly string[]): Promise<ConfigFile[]> {
   if (files.length > MAX_CONFIG_FILES)
@@ -55,7 +59,7 @@ function parseLayer(text: string, file: string): ConfigLayer {
     throw new ConfigError(
       `${file} does not contain a JSON object: write \`{ ... }\` with fields of a node's configuration`,
     )
-  return value as ConfigLayer
+  return nodeConfigFormat.open(value, file) as ConfigLayer
 }
 
 /**

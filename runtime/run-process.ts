@@ -1,6 +1,7 @@
 // Runs a built-in node as a process: it reads the configuration, starts the node, and stops it on a signal. `--config
 // FILE` may be repeated, and a later file overrides the earlier ones field by field. Logs are JSON lines on stdout.
 // Exit codes: 0 after SIGTERM or SIGINT, 3 for an error of the configuration or the machine, 1 for a defect.
+
 import { flushCompileCache } from 'node:module'
 import type { z } from 'zod'
 import type { NodeConfig, Roster } from '../api/configs/node-config.ts'
@@ -8,6 +9,7 @@ import type { ConfigLayer } from '../api/testnet/config-layers.ts'
 import { isTwin } from '../api/testnet/roles.ts'
 import { configFiles, readConfig } from './config.ts'
 import { stayDormant } from './dormant.ts'
+import { openNodeData } from './host/data-version.ts'
 import { Log } from './observe/log.ts'
 import { RosterWatch } from './roster-watch.ts'
 import { logFailure } from './start-errors.ts'
@@ -64,6 +66,7 @@ async function run<Config extends Common & Roster, R extends Roster>({
   for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => stop(signal))
   const files = configFiles(process.argv.slice(2))
   const config = await readConfig(files, schema, complete)
+  openNodeData(config.dataDir)
   const own = log.child({ node: config.name }, config.logLevel)
   if (isTwin(config)) {
     const until = await stayDormant(config, own)

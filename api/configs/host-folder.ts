@@ -11,4 +11,5 @@ export const PORTABLE_HOST_FILES = {
   initialNote: 'initial-saved',
   finishedTask: 'finished',
   timeJumps: 'time-jumps.json',
+  version: 'version.json',
 }

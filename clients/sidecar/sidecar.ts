@@ -16,6 +16,7 @@ import { required } from '../../foundation/required.ts'
 import { OutputTail } from '../../foundation/text/output-tail.ts'
 import { readConfig } from '../../runtime/config.ts'
 import { dormantTwin, type PortHandlers } from '../../runtime/dormant.ts'
+import { openNodeData } from '../../runtime/host/data-version.ts'
 import { requireToken } from '../../runtime/http/admin.ts'
 import { routeUpgrades } from '../../runtime/http/upgrade.ts'
 import { Log } from '../../runtime/observe/log.ts'
@@ -126,6 +127,7 @@ export class Sidecar {
     const written = await readConfig(files, sidecarConfigSchema, async merged =>
       (await import('../../testnet/configs/client-launch.ts')).launchedLayer(merged),
     )
+    openNodeData(written.dataDir)
     written.client.command = withOtherBuild(written.client.command, build)
     const log = new Log({ write: group.write }).child({ node: written.name }, written.logLevel)
     if (written.testnetRelays)

@@ -15,6 +15,7 @@ import { expand } from '../../testnet/expand.ts'
 import type { ExpandedTestnet, NodeSpec } from '../../testnet/spec.ts'
 import { LocalError } from '../errors.ts'
 import type { NodeSite } from '../site.ts'
+import { nodeConfigText } from '../state/node-config.ts'
 import type { TestnetRecord } from '../state/record.ts'
 import { nodeConfigFile, nodeDataFolder, readJson } from '../state/state-folder.ts'
 import { refuseAliases } from './aliases.ts'
@@ -117,7 +118,7 @@ export async function identifyNodes(folder: string, record: TestnetRecord, site:
       const { name, peerId } = node
       const config = { ...configs[index], peerId, nodes, genesis: expanded.genesis }
       if (!attachedOf(node).isSupervised)
-        writeFileSync(nodeConfigFile(folder, name), JSON.stringify(config), { mode: 0o600 })
+        writeFileSync(nodeConfigFile(folder, name), nodeConfigText(config), { mode: 0o600 })
     }
     return { testnet, expanded }
   } catch (error) {

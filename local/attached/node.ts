@@ -6,8 +6,8 @@ import { UNKNOWN_PID } from '../../api/observing/observation.ts'
 import type { AttachedObserver } from '../../clients/observer/attached-observer.ts'
 import type { ObservedNode } from '../../clients/observer/observed-node.ts'
 import { pause } from '../../foundation/async/pause.ts'
+import { readNodeConfig } from '../state/node-config.ts'
 import type { NodeRecord } from '../state/record.ts'
-import { nodeConfigFile, readJson } from '../state/state-folder.ts'
 import type { LocalNodeOptions } from '../supervisor/local-node.ts'
 
 const STATE_EVERY_MS = 250
@@ -81,7 +81,7 @@ export class AttachedNode {
     const { serveAttached } = await import('../../clients/observer/listed/serve.ts')
     const { name, address } = this.record
     const { signal } = this.#stopped
-    const config = readJson(nodeConfigFile(this.#options.folder, name)) as ObservedNode
+    const config = readNodeConfig(this.#options.folder, name) as ObservedNode
     const { attached, close } = await serveAttached(config, address)
     this.attached = attached
     const { view } = attached.observer

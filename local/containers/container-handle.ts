@@ -21,9 +21,10 @@ import type { ProcessStatus } from '../../runtime/supervisor/node-supervisor.ts'
 import type { FollowerCalls, FollowerReports } from '../../runtime/supervisor/pod-supervisor.ts'
 import { decideRestart, MAX_CRASHES } from '../../runtime/supervisor/restart-policy.ts'
 import { sizeOf, tailLog } from '../state/log-file.ts'
+import { readNodeConfig } from '../state/node-config.ts'
 import { withPresentPrograms } from '../state/ran-programs.ts'
 import { CONTAINER_START_MS, MAX_RECORDED_EXITS, type NodeRecord, stopGraceMs } from '../state/record.ts'
-import { nodeConfigFile, nodeLogFile, readJson } from '../state/state-folder.ts'
+import { nodeLogFile } from '../state/state-folder.ts'
 import type { NodeReports, SupervisedHandle } from '../supervisor/node-handle.ts'
 import { engineMessage, unlessMissing } from './engine.ts'
 import type { EngineSession } from './engine-session.ts'
@@ -185,7 +186,7 @@ export class ContainerHandle implements SupervisedHandle {
   /** Connects to the node supervisor through the engine agent, and passes its reports on. */
   async #connect(): Promise<RpcConnection<FollowerCalls>> {
     const { agent, folder } = this.#session
-    const { adminToken } = readJson(nodeConfigFile(folder, this.#node.name)) as SidecarConfig
+    const { adminToken } = readNodeConfig(folder, this.#node.name) as SidecarConfig
     const tunnel = await agent.connect(this.#node.name, this.#hooks.port?.() ?? SUPERVISOR_PORT)
     const headers = { authorization: `Bearer ${adminToken}`, connection: 'upgrade', upgrade: POD_CALLS.protocol }
     const sent = request({ path: POD_CALLS.path, headers, createConnection: () => tunnel }).end()

@@ -11,9 +11,10 @@ import { constants, createGzip } from 'node:zlib'
 import { entries } from 'tar'
 import { extractGzip } from '../../foundation/extract-gzip.ts'
 import { required } from '../../foundation/required.ts'
+import { NewerFormatError } from '../../foundation/stored-format.ts'
 import { fromSystemError, LocalError } from '../errors.ts'
 import { packFiles } from '../pack-files.ts'
-import { manifestSchema, type SavedFile } from './manifest.ts'
+import { manifestSchema, type SavedFile, savedFormat } from './manifest.ts'
 
 const MANIFEST = 'manifest.json'
 const MAX_MANIFEST_BYTES = 16 * 2 ** 20
@@ -42,7 +43,8 @@ export async function measureFolder(folder: string): Promise<{ bytes: number; ch
 
 /** Writes a new file that only this user can read, because the data contain keys. */
 export async function packArchive(staging: string, { path, manifest }: SavedFile, signal: AbortSignal): Promise<void> {
-  await writeFile(join(staging, MANIFEST), JSON.stringify(manifest, null, 2))
+  const stored = savedFormat.stamp({ ...manifest, others: manifest.others?.map(part => savedFormat.stamp(part)) })
+  await writeFile(join(staging, MANIFEST), JSON.stringify(stored, null, 2))
   await pipeline(
     packFiles([MANIFEST, 'nodes', ...(manifest.others ? ['others'] : [])], { cwd: staging, portable: true }),
     createGzip({ level: constants.Z_BEST_SPEED }),
@@ -51,17 +53,17 @@ export async function packArchive(staging: string, { path, manifest }: SavedFile
   )
 }
 
-/** Reads only the manifest. @throws LocalError when the file is missing or is no saved testnet */
+/** Reads only the manifest. @throws NewerFormatError, or LocalError if the file is missing or is no saved testnet */
 export async function openSaved(path: string): Promise<SavedFile> {
   try {
-    const parsed = manifestSchema.safeParse(JSON.parse(await readManifestText(path)))
+    const parsed = manifestSchema.safeParse(savedFormat.open(JSON.parse(await readManifestText(path)), path))
     if (!parsed.success)
       throw new Error(
         `${MANIFEST} has an invalid \`${required(parsed.error.issues[0], 'the first issue').path.join('.')}\``,
       )
     return { path, manifest: parsed.data }
   } catch (error) {
-    throw unreadable(path, error)
+    throw error instanceof NewerFormatError ? error : unreadable(path, error)
   }
 }
 
@@ -101,6 +103,6 @@ function unreadable(path: string, error: unknown): LocalError {
   const { code, message } = error as NodeJS.ErrnoException
   const what = ['ENOENT', 'EACCES', 'EISDIR'].includes(code ?? '')
     ? `cannot be read (${code})`
-    : `is damaged, or is no testnet that this version of Trellis has saved: ${message}`
+    : `is damaged, or is no testnet that Trellis has saved: ${message}`
   return new LocalError('refused', `${path} ${what}`, 'name a file that `trellis save` wrote')
 }

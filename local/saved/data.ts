@@ -2,8 +2,8 @@
 
 import { constants, existsSync } from 'node:fs'
 import { cp, lstat } from 'node:fs/promises'
-import { basename, join } from 'node:path'
-import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
+import { basename, dirname, join } from 'node:path'
+import { HOST_FOLDER, PORTABLE_HOST_FILES } from '../../api/configs/host-folder.ts'
 import { followsChain, isService } from '../../api/testnet/roles.ts'
 import { OUTPUTS_FILE } from '../../api/testnet/service.ts'
 import type { NodeRecord, TestnetRecord } from '../state/record.ts'
@@ -53,16 +53,17 @@ export function testnetData(folder: string, record: TestnetRecord): TestnetData 
   }
 }
 
-/** Leaves out sockets, and the files of the native tracer. */
+/** Leaves out sockets, and all of Trellis' own folder but the version of the data. */
 const copyFolder = (from: string, to: string, { signal, onBytes, onLink }: CopyTerms): Promise<void> =>
   cp(from, to, {
     recursive: true,
     mode: constants.COPYFILE_FICLONE,
     filter: async path => {
       signal.throwIfAborted()
+      if (basename(dirname(path)) === HOST_FOLDER && basename(path) !== PORTABLE_HOST_FILES.version) return false
       const entry = await lstat(path)
       if (entry.isSymbolicLink()) onLink(path)
       if (entry.isFile()) onBytes?.(entry.size)
-      return (entry.isFile() || entry.isDirectory()) && basename(path) !== HOST_FOLDER
+      return entry.isFile() || entry.isDirectory()
     },
   })

@@ -11,14 +11,14 @@ import { required } from '../../foundation/required.ts'
 import { withOtherBuild } from '../../runtime/supervisor/command-line.ts'
 import { hasSidecar } from '../start/program.ts'
 import type { NodeReports } from '../supervisor/node-handle.ts'
+import { readNodeConfig } from './node-config.ts'
 import { MAX_RECORDED_PROGRAMS, type NodeRecord, type TestnetRecord } from './record.ts'
-import { nodeConfigFile, readJson } from './state-folder.ts'
 
 /** Returns the paths of the programs and scripts that start a node in this build. */
 function programPaths(folder: string, record: TestnetRecord, node: NodeRecord, build: OtherBuild | undefined) {
   const own = required(record.program.at(-1), 'the program of the nodes')
   if (!node.address.client) return [build?.command ?? own]
-  const { client } = readJson(nodeConfigFile(folder, node.name)) as SidecarConfig
+  const { client } = readNodeConfig(folder, node.name) as SidecarConfig
   const commands = [withOtherBuild(client.command, build), ...client.processes.map(({ command }) => command)]
   const paths = commands.flatMap(words => words.filter((word, index) => index === 0 || SCRIPT_NAME.test(word)))
   return [...new Set([...paths.filter(isAbsolute), ...(hasSidecar(record, node) ? [] : [own])])]

@@ -14,6 +14,7 @@ import { isService } from '../../api/testnet/roles.ts'
 import { type TestnetRelay, testnetRelaySchema, usedProcessSchema } from '../../api/testnet/several-testnets.ts'
 import { interruptionSchema } from '../../chaos/journal/record.ts'
 import { required } from '../../foundation/required.ts'
+import { StoredFormat } from '../../foundation/stored-format.ts'
 import { STOP_GRACE_MS } from '../../runtime/supervisor/restart-policy.ts'
 import { LocalError } from '../errors.ts'
 import { readJson, recordFile, writeFileWhole } from './state-folder.ts'
@@ -142,8 +143,10 @@ export const pendingJoins = (nodes: readonly NodeRecord[]): ReadonlyMap<string, 
 
 export type SocketAddress = TestnetRelay['at']
 
+const testnetRecordFormat = new StoredFormat({ name: 'testnet state' })
+
 const record = z.object({
-  version: z.literal(1),
+  version: z.int().optional(),
   name: z.string(),
   /** Absolute path of the file it was read from. */
   file: z.string(),
@@ -224,17 +227,17 @@ export const hasNamespaces = ({ nodes }: Pick<TestnetRecord, 'nodes'>): boolean 
 
 /**
  * Returns the record in a folder, or undefined if there is none.
- * @throws LocalError if it is invalid.
+ * @throws NewerFormatError, or LocalError if it is damaged.
  */
 export function readRecord(folder: string): TestnetRecord | undefined {
   const value = readJson(recordFile(folder))
   if (value === undefined) return undefined
-  const parsed = record.safeParse(value)
+  const parsed = record.safeParse(testnetRecordFormat.open(value, recordFile(folder)))
   if (parsed.success) return parsed.data
   throw new LocalError(
     'unreadable-state',
-    `${recordFile(folder)} is not a record of this version of trellis: ${z.prettifyError(parsed.error)}`,
-    'use the version that wrote it, or delete that file: `trellis up FILE` writes it again and keeps the data of the nodes',
+    `${recordFile(folder)} is damaged: ${z.prettifyError(parsed.error)}`,
+    'delete that file: `trellis up FILE` writes it again and keeps the data of the nodes',
   )
 }
 
@@ -254,5 +257,5 @@ export function recordReader(folder: string): () => TestnetRecord | undefined {
  * @throws LocalError if the disk is full or the folder is not writable.
  */
 export function writeRecord(folder: string, value: TestnetRecord): void {
-  writeFileWhole(recordFile(folder), `${JSON.stringify(value, null, 2)}\n`)
+  writeFileWhole(recordFile(folder), `${JSON.stringify(testnetRecordFormat.stamp(value), null, 2)}\n`)
 }

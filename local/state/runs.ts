@@ -1,5 +1,6 @@
 // Lets other processes follow the runs on a testnet. Its folder lists only where their journals and verdicts are.
 // A run appends all that happens to its *journal*. Its *claim* is the lock that keeps other runs off the testnet.
+
 import { appendFileSync, existsSync } from 'node:fs'
 import { StringDecoder } from 'node:string_decoder'
 import { z } from 'zod'
@@ -7,6 +8,7 @@ import type { Verdict } from '../../api/results/verdict.ts'
 import { JournalReader } from '../../chaos/journal/lines.ts'
 import { ProgressFold } from '../../chaos/progress/fold.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
+import { StoredFormat } from '../../foundation/stored-format.ts'
 import { claimed, type ExperimentClaim } from './experiment-claim.ts'
 import { readAt, sizeOf, tailLog } from './log-file.ts'
 import { readJson, runListFile } from './state-folder.ts'
@@ -14,6 +16,8 @@ import { readJson, runListFile } from './state-folder.ts'
 /** Only the latest runs are read. */
 const MAX_RUNS = 64
 const PIECE_BYTES = 1_024 * 1_024
+
+const listedFormat = new StoredFormat({ name: 'run list' })
 
 const pathsSchema = z.object({ journal: z.string(), verdict: z.string() })
 export type RunPaths = z.infer<typeof pathsSchema>
@@ -23,7 +27,7 @@ const listedSchema = pathsSchema.extend({ experiment: z.string(), pid: z.int(), 
 /** Lists the run that has claimed the testnet. */
 export function listRun(folder: string, paths: RunPaths): void {
   try {
-    appendFileSync(runListFile(folder), `${JSON.stringify({ ...claimed(folder), ...paths })}\n`)
+    appendFileSync(runListFile(folder), `${JSON.stringify(listedFormat.stamp({ ...claimed(folder), ...paths }))}\n`)
   } catch {
     // A full disk must not end the run.
   }
@@ -42,12 +46,13 @@ export class ListedRuns {
   /**
    * Returns the present claim, the run that holds it (once that has a journal), and the earlier runs whose journals
    * still exist, oldest first.
+   * @throws NewerFormatError
    */
   read(): { claim: ExperimentClaim | undefined; running: FollowedRun | undefined; ended: FollowedRun[] } {
     const known = this.#byLine
     this.#byLine = new Map()
     for (const line of tailLog(runListFile(this.#folder), MAX_RUNS)) {
-      const { data } = listedSchema.safeParse(tryParseJson(line))
+      const { data } = listedSchema.safeParse(listedFormat.open(tryParseJson(line), runListFile(this.#folder)))
       if (data && existsSync(data.journal)) this.#byLine.set(line, known.get(line) ?? new FollowedRun(data))
     }
     // The claim is read after the list. A run claims the testnet before it is listed, so a listed run without the claim

@@ -24,8 +24,8 @@ const genesisDifficulty = (totalWeight: number, blockIntervalMs: number): number
   Math.min(totalWeight * blockIntervalMs, MAX_UINT)
 
 /**
- * Raise this whenever the rules for valid blocks change. Nodes with other rules then have another genesis hash, so they
- * refuse each other and the data of an older version immediately, and not block by block.
+ * This is a part of the genesis hash, so nodes with other rules for valid blocks refuse each other immediately. Stored
+ * chains have that hash too, so never raise it: new rules need a field of the genesis that old chains lack (ADR 9).
  */
 const RULES_VERSION = 2
 

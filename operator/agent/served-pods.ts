@@ -6,6 +6,7 @@ import { isIPv4 } from 'node:net'
 import { join } from 'node:path'
 import { pause } from '../../foundation/async/pause.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
+import { StoredFormat } from '../../foundation/stored-format.ts'
 import { HttpError } from '../../runtime/http/errors.ts'
 import { type MachineLine, PodDelays } from '../../runtime/network/delay-line/pod-delays.ts'
 import { toolsIn } from '../../runtime/network/kernel.ts'
@@ -33,6 +34,7 @@ const DRAIN_POLL_MS = 100
 const CONFIRM_WITHIN_MS = 500
 /** The suffix of the file that stores a `PodPlace`, from which the next net agent finds the pod. */
 const PLACE = '.place'
+const placeFormat = new StoredFormat({ name: 'served pod' })
 /** An unused state file is deleted after this time, by which all its leases have ended. */
 const STATE_LASTS_MS = 2 * DEFAULT_MAX_LEASE_MS
 
@@ -99,7 +101,7 @@ export class ServedPods {
     const { stateFolder, log } = this.#parts
     const takeOver = (name: string) =>
       readFile(join(stateFolder, name), 'utf8')
-        .then(text => this.#open(JSON.parse(text), true))
+        .then(text => this.#open(placeFormat.open(JSON.parse(text), name) as PodPlace, true))
         .catch(error => log.warn('could not take over a pod', { file: name, error: String(error) }))
     const names = await readdir(stateFolder)
     await Promise.all(names.filter(name => name.endsWith(PLACE)).map(takeOver))
@@ -236,7 +238,7 @@ export class ServedPods {
       labels,
       isOwned: !selected,
     }
-    await writeFile(join(this.#parts.stateFolder, `${reference.uid}${PLACE}`), JSON.stringify(place))
+    await writeFile(join(this.#parts.stateFolder, `${reference.uid}${PLACE}`), JSON.stringify(placeFormat.stamp(place)))
     return place
   }
 

@@ -6,6 +6,7 @@ import pLimit from 'p-limit'
 import { unlessAborted } from '../../foundation/async/unless-aborted.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
 import { boundedText } from '../../foundation/net/bounded-text.ts'
+import { NewerFormatError, StoredFormat } from '../../foundation/stored-format.ts'
 import type { ResultBackend } from './backend.ts'
 import {
   type KeptResult,
@@ -27,10 +28,14 @@ const MAX_PARTS = 128
 const MAX_PART_BYTES = 1024 ** 3
 const READS_AT_START = 16
 
+const summaryFormat = new StoredFormat({ name: 'result summary' })
+
 interface Entry {
   readonly namespace: string
   readonly id: string
   summary: ResultSummary | undefined
+  /** Present if a newer release has stored the result. This store then lists it, and neither changes nor deletes it. */
+  refusal?: string
   /** The size of each blob, by the last name of its key. */
   readonly blobs: Map<string, number>
   writtenAt: number
@@ -77,7 +82,7 @@ export class ResultStore {
         { body: (await backend.get(keyOf(entry, SUMMARY))) ?? null },
         MAX_RESULT_SUMMARY_BYTES,
       )
-      entry.summary = resultSummarySchema.safeParse(tryParseJson(text)).data
+      Object.assign(entry, openSummary(entry, text))
     })
     return store
   }
@@ -100,8 +105,9 @@ export class ResultStore {
 
   /** Creates the result, or replaces its summary. @throws ResultStoreError, the back end's error */
   async putSummary(namespace: string, id: string, summary: ResultSummary): Promise<void> {
-    const bytes = Buffer.from(JSON.stringify(summary))
+    const bytes = Buffer.from(JSON.stringify(summaryFormat.stamp(summary)))
     const entry = this.#entry(namespace, id)
+    if (entry.refusal) throw new ResultStoreError(409, entry.refusal)
     await this.#put(entry, SUMMARY, Readable.from([bytes]), bytes.length)
     entry.summary = summary
   }
@@ -133,7 +139,7 @@ export class ResultStore {
         phase: entry.summary?.status.phase,
         bytes: sizeOf(entry),
         writtenAt: entry.writtenAt,
-        isBusy: entry.uploads.size > 0,
+        isBusy: entry.uploads.size > 0 || entry.refusal !== undefined,
       }))
       for (const { entry } of resultsToDelete(all, this.#retention, this.#now())) {
         if (entry.uploads.size > 0) continue
@@ -198,7 +204,20 @@ export class ResultStore {
   #existing(namespace: string, id: string): Entry {
     const entry = this.#entries.get(`${namespace}/${id}`)
     if (!entry?.summary) throw resultIsGone(id)
+    if (entry.refusal) throw new ResultStoreError(409, entry.refusal)
     return entry
+  }
+}
+
+/** Parses a stored summary. That of a newer release is replaced with one whose message says so. */
+function openSummary({ id, writtenAt }: Entry, text: string | undefined): Pick<Entry, 'summary' | 'refusal'> {
+  try {
+    return { summary: resultSummarySchema.safeParse(summaryFormat.open(tryParseJson(text), id)).data }
+  } catch (error) {
+    if (!(error instanceof NewerFormatError)) return { summary: undefined }
+    const createdAt = new Date(writtenAt).toISOString()
+    const status = { message: error.message }
+    return { summary: { name: id, uid: '', testnet: '', createdAt, status }, refusal: error.message }
   }
 }
 

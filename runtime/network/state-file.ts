@@ -1,8 +1,10 @@
 // Keeps the state of a `KernelLinks` across restarts: the link rules, their ends by the monotonic clock, and their
 // numbers in the kernel. A reboot of the machine makes the file invalid, because the kernel's rules are gone too.
+
 import { readFile, rename, writeFile } from 'node:fs/promises'
 import { z } from 'zod'
 import { linkRowSchema } from '../../api/configs/node-config.ts'
+import { StoredFormat } from '../../foundation/stored-format.ts'
 import { type LeasesState, noLeases } from './experiment-rows.ts'
 import { isRecord } from './json.ts'
 import { type Numbering, noNumbers } from './plan.ts'
@@ -12,6 +14,8 @@ export interface KernelLinksState {
   readonly numbering: Numbering
 }
 const noState: KernelLinksState = { leases: noLeases, numbering: noNumbers }
+
+const stateFormat = new StoredFormat({ name: 'net agent state' })
 
 const numbers = z.array(z.tuple([z.string(), z.int().positive()])).transform(entries => new Map(entries))
 const held = z.strictObject({
@@ -33,11 +37,11 @@ const bootId = async (): Promise<string> => (await readFile('/proc/sys/kernel/ra
 
 /**
  * Returns the state that was saved since the machine started, or an empty state if there is no valid file.
- * @throws The error of reading the file.
+ * @throws NewerFormatError, or the error of reading the file.
  */
 export async function loadState(path: string): Promise<KernelLinksState> {
   try {
-    const file = fileSchema.safeParse(JSON.parse(await readFile(path, 'utf8')))
+    const file = fileSchema.safeParse(stateFormat.open(JSON.parse(await readFile(path, 'utf8')), path))
     if (!file.success || file.data.boot !== (await bootId())) return noState
     return { leases: file.data.leases as LeasesState, numbering: file.data.numbering }
   } catch (error) {
@@ -50,11 +54,13 @@ export async function loadState(path: string): Promise<KernelLinksState> {
 /** Replaces the file atomically. */
 export async function saveState(path: string, { leases, numbering }: KernelLinksState): Promise<void> {
   const { parts, shapes } = numbering
-  const content = JSON.stringify({
-    boot: await bootId(),
-    leases,
-    numbering: { parts: [...parts], shapes: [...shapes] },
-  })
+  const content = JSON.stringify(
+    stateFormat.stamp({
+      boot: await bootId(),
+      leases,
+      numbering: { parts: [...parts], shapes: [...shapes] },
+    }),
+  )
   await writeFile(`${path}.new`, content, { mode: 0o600 })
   await rename(`${path}.new`, path)
 }

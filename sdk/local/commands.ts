@@ -1,8 +1,8 @@
 // Runs the user's own commands in an experiment, which are its steps and checks, as processes on this machine. They get
 // the endpoints and accounts of a node as environment variables.
 
-import { readFileSync } from 'node:fs'
 import { environmentAt } from '../../api/access.ts'
+import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
 import { requestUrl } from '../../api/experiment/user-checks.ts'
 import type { ChainVariables } from '../../api/testnet/bridge.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
@@ -11,8 +11,8 @@ import type { Commands } from '../../chaos/target/target.ts'
 import { requestSender } from '../../clients/checks/user-requests.ts'
 import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
 import { execHere } from '../../local/exec.ts'
+import { readNodeConfig } from '../../local/state/node-config.ts'
 import { hasAttachedNodes, type TestnetRecord } from '../../local/state/record.ts'
-import { nodeConfigFile } from '../../local/state/state-folder.ts'
 import { commandSecrets } from '../../testnet/network/endpoints.ts'
 import type { TestnetAccess } from '../model/access.ts'
 import { askAccess, nodeAccessOf } from './access.ts'
@@ -36,7 +36,7 @@ export function localCommands(folder: string, record: TestnetRecord, { ofOthers,
   const { env } = process
   const inherited = withoutStale(env)
   const secrets = secretsIn({ env })
-  const clientOf = (node: string) => JSON.parse(readFileSync(nodeConfigFile(folder, node), 'utf8')).client
+  const clientOf = (node: string) => (readNodeConfig(folder, node) as SidecarConfig).client
   let access: TestnetAccess
   return {
     secrets,

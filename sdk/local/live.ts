@@ -4,7 +4,7 @@ import { type NodeConfig, nodeConfigSchema } from '../../api/configs/node-config
 import { browserTransports } from '../../api/testnet/browser-transports.ts'
 import { callNode, fetchPeers } from '../../chaos/target/node-client.ts'
 import { requestText } from '../../foundation/net/http-request.ts'
-import { nodeConfigFile, readJson } from '../../local/state/state-folder.ts'
+import { readNodeConfig } from '../../local/state/node-config.ts'
 import { chooseTestnet, listTestnets } from '../../local/state/testnets.ts'
 import type { BrowserAccess, LiveDriver } from '../driver.ts'
 import { readRunFolder } from '../run-folder/files.ts'
@@ -52,7 +52,7 @@ export function localLiveDriver(root: string, env: NodeJS.ProcessEnv): LiveDrive
 function firstConfig(root: string, testnet: string): NodeConfig | undefined {
   const { folder, record } = chooseTestnet(root, testnet)
   const node = record?.nodes.find(({ joins }) => joins === undefined)
-  return node && nodeConfigSchema.safeParse(readJson(nodeConfigFile(folder, node.name))).data
+  return node && nodeConfigSchema.safeParse(readNodeConfig(folder, node.name)).data
 }
 
 function browserAccess(root: string): BrowserAccess {

@@ -1,5 +1,6 @@
 // Nodes with real geths beside them. The tests ask the geths themselves; contracts.test.ts has the verdict of a healthy run.
 // @module-tag full
+
 import { readFileSync, rmSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'vitest'
 import { z } from 'zod'
@@ -8,8 +9,9 @@ import type { Verdict } from '../../api/results/verdict.ts'
 import { prefixedHash } from '../../clients/ethereum/beacon-requests.ts'
 import { PatientRpc } from '../../clients/ethereum/execution/patient-rpc.ts'
 import { EthereumRpc, ethereumBlock, ethereumNumber } from '../../clients/ethereum/rpc.ts'
+import { readNodeConfig } from '../../local/state/node-config.ts'
 import { findByArgument, signalProcess } from '../../local/state/process-identity.ts'
-import { nodeConfigFile, nodeLogFile, readJson, testnetFolder } from '../../local/state/state-folder.ts'
+import { nodeLogFile, testnetFolder } from '../../local/state/state-folder.ts'
 import { until } from '../cluster/until.ts'
 import { callCommand } from '../local/call-command.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
@@ -22,7 +24,7 @@ const wait = { withinMs: 120_000, everyMs: 250 }
 const receiptSchema = z.object({ blockHash: prefixedHash, blockNumber: ethereumNumber, status: z.literal('0x1') })
 
 const configOf = (cli: CommandLine, node: string): ExecutionConfig =>
-  executionConfigSchema.parse(readJson(nodeConfigFile(testnetFolder(cli.home, 'net'), node)))
+  executionConfigSchema.parse(readNodeConfig(testnetFolder(cli.home, 'net'), node))
 
 const logOf = (cli: CommandLine, node: string): string =>
   readFileSync(nodeLogFile(testnetFolder(cli.home, 'net'), node), 'utf8')

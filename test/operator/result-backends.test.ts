@@ -61,6 +61,21 @@ function testStore(open: () => Promise<ResultBackend>): void {
     expect(await keysIn(backend)).toEqual(['other/file'])
   })
 
+  test('lists the result of a newer release with the reason, and neither changes nor deletes it', async () => {
+    const backend = await open()
+    const key = `later/${idOf(1)}/summary.json`
+    const stored = Buffer.from(JSON.stringify({ version: 99, writtenBy: { release: '9.0.0' } }))
+    await backend.put(key, Readable.from([stored]), stored.length)
+    const store = await ResultStore.open(backend, retention, () => Date.now() + 2 * retention.maxAgeMs)
+    const refusal = expect.stringContaining('was written by a newer Trellis (release 9.0.0)')
+    expect(store.list('later')).toMatchObject([{ id: idOf(1), summary: { status: { message: refusal } } }])
+    await expect(store.putSummary('later', idOf(1), summary)).rejects.toMatchObject({ status: 409, message: refusal })
+    await expect(store.getPart('later', idOf(1), 'logs')).rejects.toMatchObject({ status: 409 })
+    await store.prune()
+    expect((await buffer((await backend.get(key))!)).equals(stored)).toBe(true)
+    await backend.delete(key)
+  })
+
   test('cancels an upload of the namespace that uses most when another one needs room', async () => {
     const store = await ResultStore.open(await open(), retention)
     const put = (namespace: string, part: string, body: Readable, megabytes: number) =>

@@ -23,6 +23,7 @@ import { LocalError } from '../../errors.ts'
 import { memberNames, neighboursOf } from '../../network/neighbours.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
 import { readyTimeoutMs } from '../../start/ready-timeout.ts'
+import { nodeConfigText } from '../../state/node-config.ts'
 import { type NodeRecord, restoresFailure } from '../../state/record.ts'
 import {
   engineFolder,
@@ -195,7 +196,7 @@ export function composeSite(options: SiteOptions): NodeSite {
         restarts: restartPolicyOf(member.written) !== 'no',
         tmpfs: tmpfsPaths(member.written),
       })
-      const content = JSON.stringify(config)
+      const content = nodeConfigText(config)
       if (owner === testnet) {
         mkdirSync(nodeFolder(folder, name), { recursive: true, mode: 0o700 })
         writeFileSync(nodeConfigFile(folder, name), content, { mode: 0o600 })

@@ -29,6 +29,7 @@ import { peerPortsOf } from '../../../testnet/network/direct.ts'
 import { processGroupsOf } from '../../../testnet/services.ts'
 import { relayedTestnet } from '../../other-testnets/plan.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
+import { nodeConfigText } from '../../state/node-config.ts'
 import type { NodeRecord } from '../../state/record.ts'
 import { recordedEngine } from '../../state/record.ts'
 import { nodeConfigFile, nodeDataFolder, writeFileWhole } from '../../state/state-folder.ts'
@@ -209,7 +210,7 @@ export class ImageSite implements NodeSite {
       client: { ...config.client, filter: undefined },
       ...(!('clientDir' in config) && { dataPaths: dataPathsOf(place, ownImage) }),
     }
-    const content = JSON.stringify({ ...config, ...own })
+    const content = nodeConfigText({ ...config, ...own })
     writeFileWhole(nodeConfigFile(this.#options.folder, node.name), content)
     // The node's data stay where they are, also under an image that does not declare their volumes.
     const plan = planContainer(place, { ...image, Volumes: { ...ownImage.Volumes, ...image.Volumes } })
