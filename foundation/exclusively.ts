@@ -2,12 +2,14 @@
 
 import { randomUUID } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { mkdir, rename, rm, rmdir } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { mkdir, readdir, rename, rm, rmdir } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { tryLock } from './try-lock.ts'
+import { alive, tryLock } from './try-lock.ts'
 
 const POLL_EVERY_MS = 200
+/** The name of a holder is its pid and a UUID. */
+const HOLDER = /^(\d+)-[0-9a-f-]{36}$/
 
 export class LockBusy extends Error {
   override readonly name = 'LockBusy'
@@ -34,6 +36,19 @@ export async function exclusively<T>(path: string, withinMs: number, work: () =>
   }
 }
 
+/** Removes what killed processes have left of a lock: their entry in it, or the folder that was to become it. */
+export async function removeDeadLock(path: string): Promise<void> {
+  const removeDead = async (folder: string, prefix: string): Promise<void> => {
+    for (const name of await readdir(folder).catch(() => [])) {
+      const pid = name.startsWith(prefix) && HOLDER.exec(name.slice(prefix.length))?.[1]
+      if (pid && !alive(Number(pid))) await rm(join(folder, name), { recursive: true, force: true })
+    }
+  }
+  await removeDead(dirname(path), `${basename(path)}.`)
+  await removeDead(path, '')
+  await rmdir(path).catch(() => {})
+}
+
 /**
  * Creates a folder once for this machine. `fill` gets the path of a folder that does not exist yet, which becomes
  * `folder` when it is complete. Resolves with undefined if the folder exists afterwards, and otherwise with the reason
@@ -50,6 +65,10 @@ export async function createOnce(
     await mkdir(dirname(folder), { recursive: true })
     await exclusively(`${folder}.lock`, withinMs, async () => {
       if (existsSync(folder)) return
+      // Only the holder of the lock fills a partial folder, so any other is that of a killed process.
+      for (const name of await readdir(dirname(folder)))
+        if (name.startsWith(`${basename(folder)}.partial-`))
+          await rm(join(dirname(folder), name), { recursive: true, force: true })
       try {
         await fill(partial)
         await rename(partial, folder)

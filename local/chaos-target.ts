@@ -1,6 +1,7 @@
 // Builds the `ChaosTarget` of a testnet on this machine, through which the runner reaches its nodes. It also chooses
 // how network faults are injected: by the kernel, by the user's commands or in userspace.
 
+import { basename, dirname } from 'node:path'
 import { rowsNeeded, whyUnsupported } from '../chaos/injector/injector.ts'
 import type { TestnetFacts } from '../chaos/model/testnet-facts.ts'
 import type { Experiment } from '../chaos/model/values.ts'
@@ -12,14 +13,15 @@ import { lacksOf } from '../testnet/experiments/abilities.ts'
 import { testnetFacts } from '../testnet/experiments/facts.ts'
 import { walletsOf } from '../testnet/experiments/wallets.ts'
 import { longestStartMs, longestStopMs } from '../testnet/state/start-timeout.ts'
+import { lossText } from './advice.ts'
 import { commandFaults } from './attached/faults.ts'
 import { lacksInProject, neighbourRows } from './network/neighbours.ts'
 import { runLinks } from './network/run-links.ts'
 import { absoluteWord } from './start/relative-words.ts'
 import { testnetAsItRuns } from './state/changed-releases.ts'
-import { isAlive } from './state/process-identity.ts'
 import { ranPrograms } from './state/ran-programs.ts'
-import { hasAttachedNodes, hasNamespaces, readRecord, recordReader, type TestnetRecord } from './state/record.ts'
+import { hasAttachedNodes, hasNamespaces, recordReader, type TestnetRecord } from './state/record.ts'
+import { findTestnet } from './state/testnets.ts'
 import { relayRows } from './supervisor/control-client.ts'
 import { localNodes } from './target-nodes.ts'
 
@@ -73,10 +75,17 @@ export async function chaosTarget(folder: string, record: TestnetRecord, experim
     ),
     startsWithinMs: longestStartMs(expanded),
     images: () => ranPrograms(readLatest()?.nodes ?? [], begunAt),
-    gone: async () =>
-      isAlive(readRecord(folder)?.supervisor ?? null) ? undefined : `testnet ${expanded.name} was taken down`,
+    gone: async () => whyGone(folder),
   })
   return { target, ...(note && { note }) }
+}
+
+/** Returns why the testnet in this folder has ended, or undefined while it runs. */
+function whyGone(folder: string): string | undefined {
+  const name = basename(folder)
+  const testnet = findTestnet(dirname(folder), name)
+  if (testnet?.standing === 'running') return undefined
+  return (testnet && lossText(testnet)) ?? `testnet ${name} was taken down`
 }
 
 /**

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { commandEndOf } from '../chaos/target/command-end.ts'
+import { findByArgument } from '../test/support/find-processes.ts'
 import { execHere } from './exec.ts'
-import { findByArgument } from './state/process-identity.ts'
 
 const never = new AbortController().signal
 const run = (words: string[], signal = never) =>

@@ -319,6 +319,8 @@ interface EndedTestnet {
   readonly others?: readonly string[]
   /** If the testnet's data is kept, it is in this folder. */
   readonly keptIn?: string
+  /** These are the paths that the user has put into the testnet's folder, and that were not deleted with it. */
+  readonly spared?: readonly string[]
   /** Whether the nodes keep running, because Trellis did not start them. */
   readonly isDetached?: boolean
   /** This many node processes had lost their supervisor. */

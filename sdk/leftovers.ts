@@ -31,5 +31,7 @@ async function remove(thing: NotedThing): Promise<void> {
   switch (thing.kind) {
     case 'path':
       return await rm(thing.path, removalOptions)
+    case 'testnet':
+      return await (await import('../local/stop/abandoned.ts')).clearAbandoned(thing)
   }
 }

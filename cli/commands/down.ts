@@ -1,6 +1,7 @@
 // Defines `trellis down`. It stops a testnet, even one whose supervisor has died, and deletes its data unless
 // --keep-data is set.
 import type { Command } from 'commander'
+import { listed } from '../../foundation/text/listed.ts'
 import type { Terminal } from '../terminal.ts'
 import { parseSeconds } from './numbers.ts'
 import { addPlaceOptions, callDriver, type PlaceOptions } from './place.ts'
@@ -23,6 +24,7 @@ async function down(name: string | undefined, options: DownOptions, terminal: Te
     driver.down({ name, keepData, timeoutMs }, onProgress, stop),
   )
   for (const other of done.others ?? []) terminal.out(`${other} has ended with ${done.name}`)
+  if (done.spared?.[0]) terminal.err(`not deleted, because Trellis has not made it: ${listed(done.spared)}`)
   if (done.isDetached) return terminal.out(`${done.name} is detached; its nodes were left alone`)
   const kept = done.keptIn ? `, its data is kept in ${done.keptIn}` : ''
   const orphans = done.orphans > 0 ? ` (ended node processes without a supervisor: ${done.orphans})` : ''

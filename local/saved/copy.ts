@@ -7,6 +7,7 @@ import type { Testnet } from '../../api/testnet/testnet.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { required } from '../../foundation/required.ts'
 import type { TestnetRecord } from '../state/record.ts'
+import { draftOf, type Temporary } from '../state/temporary.ts'
 import { askRecord } from '../supervisor/control-client.ts'
 import { measureFolder, packArchive, stagedData } from './archive.ts'
 import { type TestnetData, testnetData } from './data.ts'
@@ -25,8 +26,8 @@ export interface SavedPart {
   readonly staged: (node: string) => string
 }
 
-/** Returns the folder in which the copies are collected. */
-export const stagingOf = (folder: string): string => join(folder, 'saving')
+/** Returns the place at which the copies are collected. */
+export const stagingOf = (folder: string): Temporary => draftOf(join(folder, 'saving'))
 
 /**
  * Returns the part for a running testnet. `index` is its position in the file.

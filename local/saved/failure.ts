@@ -2,12 +2,11 @@
 // node down, because a shutdown would change the data, and would end a hang. It freezes all nodes, so the copy is what
 // a kill would leave.
 
-import { rm, statfs } from 'node:fs/promises'
+import { statfs } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { NodeAction } from '../../api/control/node-action.ts'
 import { byteText } from '../../foundation/text/format.ts'
 import { LocalError } from '../errors.ts'
-import { removalOptions } from '../state/state-folder.ts'
 import { askRecord, controlNode } from '../supervisor/control-client.ts'
 import { HOLD_LASTS_MS, openPart, packParts, type SavedPart, stagingOf, whileRenewing } from './copy.ts'
 
@@ -33,7 +32,7 @@ export async function saveFailure(
   path: string,
   { maxBytes, warn, signal }: FailureTerms,
 ): Promise<void> {
-  const staging = stagingOf(folders[0])
+  using staging = stagingOf(folders[0])
   const room = SHARE_OF_FREE_SPACE * Math.min(await freeBytes(folders[0]), await freeBytes(dirname(path)))
   let bytes = 0
   const onBytes = (more: number): void => {
@@ -42,16 +41,11 @@ export async function saveFailure(
     if (bytes > room) throw new LocalError('disk-full', 'they would fill too much of the disk', 'free some space')
   }
   const onLink = (link: string): void => warn(`${link} is a symbolic link, which is not saved`)
-  try {
-    await rm(staging, removalOptions)
-    const parts = await Array.fromAsync(folders, (folder, index) => openPart(folder, index, staging))
-    await whileFrozen(parts, async () => {
-      for (const { data, staged } of parts) await data.copy(staged, { signal, onBytes, onLink })
-    })
-    await packParts(parts, staging, path, signal)
-  } finally {
-    await rm(staging, removalOptions)
-  }
+  const parts = await Array.fromAsync(folders, (folder, index) => openPart(folder, index, staging.path))
+  await whileFrozen(parts, async () => {
+    for (const { data, staged } of parts) await data.copy(staged, { signal, onBytes, onLink })
+  })
+  await packParts(parts, staging.path, path, signal)
 }
 
 async function freeBytes(folder: string): Promise<number> {

@@ -2,7 +2,7 @@
 // their newest blocks in memory until they are stopped in order.
 
 import { constants, existsSync } from 'node:fs'
-import { access, rename, rm } from 'node:fs/promises'
+import { access, rename } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { BlockRef, NodeStatus } from '../../api/observing/observation.ts'
 import { mayForgetBlocks } from '../../api/testnet/promises.ts'
@@ -17,7 +17,7 @@ import { fromSystemError, LocalError } from '../errors.ts'
 import { awaitReady } from '../restart-node.ts'
 import { claimTestnet } from '../state/experiment-claim.ts'
 import { hasNamespaces, type NodeRecord, readRecord, stopGraceMs, type TestnetRecord } from '../state/record.ts'
-import { removalOptions } from '../state/state-folder.ts'
+import { draftOf } from '../state/temporary.ts'
 import type { LocalTestnet } from '../state/testnets.ts'
 import { askNodes } from '../supervisor/ask-nodes.ts'
 import { controlNode } from '../supervisor/control-client.ts'
@@ -45,10 +45,11 @@ export async function saveTestnets(
   const claim = claimTestnet(folder, 'save')
   if (!('release' in claim))
     throw new LocalError('experiment-running', `${claim.heldBy.experiment} runs on testnet ${name}`, 'wait for its end')
-  const staging = stagingOf(folder)
-  const draft = `${path}.${process.pid}`
+  using cleanUp = new DisposableStack()
+  cleanUp.defer(claim.release)
+  const staging = cleanUp.use(stagingOf(folder)).path
+  const draft = cleanUp.use(draftOf(path)).path
   try {
-    await rm(staging, removalOptions)
     progress('waiting for one head on all nodes')
     const parts = await Array.fromAsync(testnets.toReversed(), async (testnet, index) => {
       const part = await openPart(testnet.folder, index, staging)
@@ -92,8 +93,6 @@ export async function saveTestnets(
     if (error instanceof LocalError || !code) throw error
     if (!existsSync(draft)) throw fromSystemError(error, staging)
     throw new LocalError('refused', `${path} cannot be written: ${message}`, 'name another file')
-  } finally {
-    await Promise.all([staging, draft].map(each => rm(each, removalOptions))).finally(claim.release)
   }
 }
 

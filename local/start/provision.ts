@@ -3,7 +3,7 @@
 
 import { hash, randomBytes } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import { refusalsOf } from '../../api/abilities.ts'
 import { timeoutsOf } from '../../api/client/exec.ts'
 import { hasListedNodes, isAttached } from '../../api/testnet/attached.ts'
@@ -38,18 +38,13 @@ import { chooseNetwork } from '../network/choice.ts'
 import { assertKnownVariables, planRelays, RELAYS, relayedTestnet } from '../other-testnets/plan.ts'
 import type { SavedFile } from '../saved/manifest.ts'
 import { continuing, dataDifference, savedIdentities, whyOtherChain } from '../saved/manifest.ts'
+import { assertNotForeign, claimFolder, discardUnused, keepFromNowOn } from '../state/own-folder.ts'
 import { identityOf } from '../state/process-identity.ts'
 import { hasAttachedNodes, type NodeAddress, type TestnetRecord, writeRecord } from '../state/record.ts'
-import {
-  claimFolder,
-  discardUnused,
-  keepFromNowOn,
-  makeRoot,
-  nodeConfigFile,
-  testnetFolder,
-} from '../state/state-folder.ts'
+import { addressLock, makeRoot, nodeConfigFile, testnetFolder } from '../state/state-folder.ts'
 import { findTestnet, type LocalTestnet, listTestnets } from '../state/testnets.ts'
-import { endOrphans, leaveStopped } from '../stop/stop-testnet.ts'
+import { endOrphans } from '../stop/orphans.ts'
+import { leaveStopped } from '../stop/stop-testnet.ts'
 import { planAddresses } from './addresses.ts'
 import { checkResourceLimits } from './limits.ts'
 import { placesOf } from './places.ts'
@@ -62,6 +57,8 @@ const ADDRESSES_WITHIN_MS = 120_000
 export interface ProvisionOptions {
   readonly root: string
   readonly testnet: Testnet
+  /** The id for the mark of a new folder. Default: a random one. */
+  readonly id?: string
   /** The file from which the Testnet was read. */
   readonly file: string
   /** Program and first arguments of a node process. */
@@ -90,9 +87,11 @@ export interface ProvisionedTestnet {
  * @throws LocalError, and then leaves nothing new behind and earlier data untouched.
  */
 export async function provision(
-  { root, testnet: written, file, program, clientCommand, from, used = [], signal, env }: ProvisionOptions,
+  { root, testnet: written, id, file, program, clientCommand, from, used = [], signal, env }: ProvisionOptions,
   progress: (text: string) => void = () => {},
 ): Promise<ProvisionedTestnet> {
+  const folder = testnetFolder(root, written.metadata.name)
+  assertNotForeign(folder)
   const stopped = findTestnet(root, written.metadata.name)?.record?.testnet as Testnet | undefined
   const attaching = hasListedNodes(written.spec) ? await import('../attached/configs.ts') : undefined
   const [refusal] = refusalsOf(from ? ['save'] : [], lacksOf(written, 'local'))
@@ -124,9 +123,8 @@ export async function provision(
   makeRoot(root)
   const before = findResumable(root, testnet, engine?.host)
   if (before?.standing === 'dead') await endOrphans(before, progress)
-  const folder = testnetFolder(root, name)
   const { resumed, kept, record } = await withAddressLock(root, async () => {
-    const resumed = !claimFolder(root, name)
+    const resumed = !claimFolder(root, name, id)
     if (resumed && from) throw hasData(name, from)
     // The check is repeated under the lock, because another `up` may have been first.
     const kept = resumed ? findResumable(root, testnet, engine?.host)?.record : undefined
@@ -177,7 +175,7 @@ export async function provision(
 
 /** Lets only one `up` at a time choose addresses, because two would find the same ones free. Throws LocalError. */
 function withAddressLock<T>(root: string, choose: () => Promise<T>): Promise<T> {
-  const lock = join(root, '.addresses.lock')
+  const lock = addressLock(root)
   return exclusively(lock, ADDRESSES_WITHIN_MS, choose).catch(error => {
     if (error instanceof LockBusy) throw new LocalError('no-addresses', error.message, 'end or continue that process')
     throw fromSystemError(error, lock)

@@ -8,6 +8,7 @@ import { SetupError, SetupTimeout } from '../../clients/setup/error.ts'
 import { identitiesIn } from '../../clients/setup/identities.ts'
 import { runSetup } from '../../clients/setup/run.ts'
 import { required } from '../../foundation/required.ts'
+import { daemonMark } from '../../runtime/supervisor/daemons.ts'
 import { LocalError } from '../errors.ts'
 import { nodeDataFolder } from '../state/state-folder.ts'
 
@@ -24,6 +25,8 @@ export async function setUp(configs: readonly (NodeConfig | SidecarConfig)[], si
       (await runSetup(required(client.setup?.steps, 'the steps of the setup'), {
         ...client,
         nodes,
+        // With the mark of a node, the commands are found again if this process is killed.
+        env: { ...client.env, ...daemonMark(dataDir) },
         below: dataDir,
         signal,
       }))

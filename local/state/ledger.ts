@@ -18,6 +18,8 @@ const NOTE_NAME = /^\.trellis-note-(\d+)-[0-9a-f]{12}$/
 const thingSchema = z.discriminatedUnion('kind', [
   /** A temporary file or folder, whose name ends with the id (temporary.ts). */
   z.object({ kind: z.literal('path'), path: z.string().regex(/\.trellis-[0-9a-f]{12}$|\/trellis-\w+-[0-9a-f]{12}$/) }),
+  /** A testnet that is being started, or that is temporary. The mark of a new folder has the id (own-folder.ts). */
+  z.object({ kind: z.literal('testnet'), folder: z.string(), id: z.string(), isTemporary: z.boolean() }),
 ])
 export type NotedThing = z.infer<typeof thingSchema>
 

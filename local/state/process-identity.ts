@@ -1,15 +1,24 @@
 // Identifies processes by more than their pid, because pids are reused.
 import { execFileSync } from 'node:child_process'
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
+import { pause } from '../../foundation/async/pause.ts'
 import { thaw } from '../../foundation/process/freeze.ts'
 import { sendSignal, sendToGroup } from '../../foundation/process/signals.ts'
 import type { ProcessRef } from './record.ts'
+
+const POLL_MS = 25
 
 let bootId: string | undefined
 
 /** Returns the boot id and the start time of a live process, or undefined if it does not exist or is a zombie. */
 export function identityOf(pid: number): string | undefined {
   return process.platform === 'linux' ? linuxIdentity(pid) : psIdentity(pid)
+}
+
+/** Returns a live process as a record stores it, or undefined if it does not exist. */
+export function refOf(pid: number): ProcessRef | undefined {
+  const identity = identityOf(pid)
+  return identity === undefined ? undefined : { pid, identity }
 }
 
 /** Returns whether the recorded process still lives. Another process with the same pid does not count. */
@@ -33,18 +42,14 @@ export function continueNode(ref: ProcessRef | null): void {
   if (isAlive(ref)) thaw(ref.pid)
 }
 
-/**
- * Returns the live processes that have an argument for which `isWanted` is true. This finds nodes that are in no
- * record.
- */
-export function findByArgument(isWanted: (argument: string) => boolean): ProcessRef[] {
-  const found: ProcessRef[] = []
-  for (const [pid, args] of processTable()) {
-    if (pid === process.pid || !args.some(isWanted)) continue
-    const identity = identityOf(pid)
-    if (identity !== undefined) found.push({ pid, identity })
+/** Waits until the processes have ended. Returns false if one still lives after the timeout. */
+export async function areGone(refs: readonly ProcessRef[], timeoutMs: number): Promise<boolean> {
+  const deadline = Date.now() + timeoutMs
+  while (refs.some(isAlive)) {
+    if (Date.now() >= deadline) return false
+    await pause(POLL_MS)
   }
-  return found
+  return true
 }
 
 function linuxIdentity(pid: number): string | undefined {
@@ -70,24 +75,5 @@ function psIdentity(pid: number): string | undefined {
     return line.slice(line.indexOf(' ')).trim()
   } catch {
     return undefined
-  }
-}
-
-function* processTable(): Generator<[number, string[]]> {
-  if (process.platform === 'linux') {
-    for (const name of readdirSync('/proc')) {
-      if (!/^\d+$/.test(name)) continue
-      try {
-        yield [Number(name), readFileSync(`/proc/${name}/cmdline`, 'utf8').split('\0')]
-      } catch {
-        // The process ended in the meantime.
-      }
-    }
-    return
-  }
-  const table = execFileSync('ps', ['-axo', 'pid=,command='], { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 })
-  for (const line of table.split('\n')) {
-    const [, pid, command] = /^\s*(\d+)\s+(.*)$/.exec(line) ?? []
-    if (pid && command) yield [Number(pid), command.split(' ')]
   }
 }

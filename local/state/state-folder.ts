@@ -1,4 +1,5 @@
 // The state of local testnets: one folder for each, with these files.
+//   <root>/<testnet>/.trellis-testnet   the mark, which proves that the folder is Trellis' own (own-folder.ts)
 //   <root>/<testnet>/testnet.json       the record (record.ts), 0600: it holds the seed of the keys
 //   <root>/<testnet>/control.json       address and token of the testnet supervisor's control endpoint, 0600
 //   <root>/<testnet>/experiment.json    which process runs an experiment on it, while one does
@@ -6,23 +7,22 @@
 //   <root>/<testnet>/run-times          when each experiment began and ended, one a line
 //   <root>/<testnet>/prometheus-targets.json  addresses of its metrics, for Prometheus (targets-file.ts)
 //   <root>/<testnet>/supervisor.log     output of the testnet supervisor
-//   <root>/<testnet>/unused             exists until a node is ready for the first time
+//   <root>/<testnet>/unused             exists until a node is ready for the first time, or restored data were checked
 //   <root>/<testnet>/nodes/<node>/      config.json, data/, node.log; with namespaces netns (network/)
 //   <root>/<testnet>/engine/            what containers need besides their volumes to go on (containers/kept-data.ts)
+//   <root>/.trellis-note-*              what a process must remove again (ledger.ts)
 //   <root>/.runs/<run>/                 what a run has left, which outlives its testnet (sdk/run-folder/)
 //   <root>/.failures/<run>.tgz          the data of the nodes at a failure (sdk/run-folder/failure-data.ts)
 import { randomBytes } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { fromSystemError, LocalError } from '../errors.ts'
 
-/** More folders than this are ignored. */
-const MAX_TESTNETS = 1_024
 /** Removals are retried, because a process that is just ending may still write a file. */
 export const removalOptions = { recursive: true, force: true, maxRetries: 3, retryDelay: 50 } as const
 /** Larger state files are refused. */
-const MAX_STATE_FILE_BYTES = 64 * 1024 * 1024
+export const MAX_STATE_FILE_BYTES = 64 * 1024 * 1024
 
 /** Returns the state root: TRELLIS_HOME, or else XDG_STATE_HOME/trellis, or else ~/.local/state/trellis. */
 export function rootOfStateFolders(env: NodeJS.ProcessEnv): string {
@@ -32,6 +32,9 @@ export function rootOfStateFolders(env: NodeJS.ProcessEnv): string {
 }
 
 export const testnetFolder = (root: string, testnet: string): string => join(root, testnet)
+export const addressLock = (root: string): string => join(root, '.addresses.lock')
+export const markFile = (folder: string): string => join(folder, '.trellis-testnet')
+export const unusedFile = (folder: string): string => join(folder, 'unused')
 export const recordFile = (folder: string): string => join(folder, 'testnet.json')
 export const controlFile = (folder: string): string => join(folder, 'control.json')
 /** The secrets of a Compose project, which runs and dumps remove from the logs. */
@@ -42,29 +45,29 @@ export const runTimesFile = (folder: string): string => join(folder, 'run-times'
 export const targetsFile = (folder: string): string => join(folder, 'prometheus-targets.json')
 export const supervisorLog = (folder: string): string => join(folder, 'supervisor.log')
 export const engineFolder = (folder: string): string => join(folder, 'engine')
-export const nodeFolder = (folder: string, node: string): string => join(folder, 'nodes', node)
+export const nodesFolder = (folder: string): string => join(folder, 'nodes')
+export const nodeFolder = (folder: string, node: string): string => join(nodesFolder(folder), node)
 export const nodeConfigFile = (folder: string, node: string): string => join(nodeFolder(folder, node), 'config.json')
 export const nodeDataFolder = (folder: string, node: string): string => join(nodeFolder(folder, node), 'data')
 export const nodeLogFile = (folder: string, node: string): string => join(nodeFolder(folder, node), 'node.log')
 
-const unusedFile = (folder: string): string => join(folder, 'unused')
+/** All that Trellis puts directly into a testnet's folder. `down` takes whatever is missing here for the user's. */
+const ownEntries: ReadonlySet<string> = new Set([
+  ...[markFile, unusedFile, recordFile, controlFile, projectSecretsFile, experimentFile].map(path => path('')),
+  ...[runListFile, runTimesFile, targetsFile, supervisorLog, engineFolder, nodesFolder].map(path => path('')),
+  'experiment.log',
+  'hub.netns',
+  'observers.json',
+  'project.json',
+  'restoring',
+  'saving',
+])
+/** The names of temporary entries, such as the drafts of `writeFileWhole` and those of temporary.ts. */
+const TEMPORARY_ENTRY =
+  /(\.json|\.trellis-testnet)\.\d+\.[0-9a-f]{8}$|^experiment\.json\.\d+(\.old)?$|(\.trellis|^trellis-\w+)-[0-9a-f]{12}$|^added-[A-Za-z0-9]{6}$/
 
-/** Creates the folder, which atomically claims the name; false when it existed. Throws LocalError. */
-export function claimFolder(root: string, testnet: string): boolean {
-  const folder = testnetFolder(root, testnet)
-  makeRoot(root)
-  try {
-    mkdirSync(folder, { mode: 0o700 })
-    writeFileSync(unusedFile(folder), '')
-    return true
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') {
-      if (statSync(folder, { throwIfNoEntry: false })?.isDirectory()) return false
-      throw new LocalError('unreadable-state', `${folder} is there but is not a folder`, 'move it away')
-    }
-    throw fromSystemError(error, folder)
-  }
-}
+/** Returns whether an entry of a testnet's folder is Trellis' own. */
+export const isOwnEntry = (name: string): boolean => ownEntries.has(name) || TEMPORARY_ENTRY.test(name)
 
 /**
  * Creates the state root unless it exists.
@@ -76,40 +79,6 @@ export function makeRoot(root: string): void {
   } catch (error) {
     throw fromSystemError(error, root)
   }
-}
-
-/** Returns the sorted names of the testnets' folders, or none if the root does not exist. */
-export function listFolders(root: string): string[] {
-  try {
-    return readdirSync(root, { withFileTypes: true })
-      .filter(entry => entry.isDirectory() && !entry.name.startsWith('.'))
-      .map(entry => entry.name)
-      .sort()
-      .slice(0, MAX_TESTNETS)
-  } catch {
-    return []
-  }
-}
-
-/** Marks that the folder has a chain, so that only delete-testnet.ts may remove it. */
-export function keepFromNowOn(folder: string): void {
-  try {
-    rmSync(unusedFile(folder), { force: true })
-  } catch {
-    // If the file cannot be removed, the folder cannot be removed either.
-  }
-}
-
-export const isUnused = (folder: string): boolean => existsSync(unusedFile(folder))
-
-/**
- * Removes the folder of a testnet in which no node was ever ready. Returns false, and removes nothing, if it may
- * contain a chain.
- */
-export function discardUnused(folder: string): boolean {
-  if (!isUnused(folder)) return false
-  rmSync(folder, removalOptions)
-  return true
 }
 
 /** Writes atomically, so that readers get the old or the new text, with mode 0600. Throws LocalError. */

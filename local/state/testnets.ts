@@ -1,13 +1,15 @@
 // Finds the testnets of this machine by their folders.
+import { basename } from 'node:path'
 import { nearestOf } from '../../api/parsing/explain.ts'
 import { LocalError } from '../errors.ts'
+import { hasTestnet, isForeign, isUnused, listFolders } from './own-folder.ts'
 import { isAlive } from './process-identity.ts'
 import { readRecord, type TestnetRecord } from './record.ts'
-import { listFolders, testnetFolder } from './state-folder.ts'
+import { testnetFolder } from './state-folder.ts'
 
 /**
  * A testnet is `running` while its testnet supervisor lives, and `stopped` if only its data are left. It is `dead` if
- * the testnet supervisor has died, and its nodes may then still run.
+ * the testnet supervisor has died.
  */
 export type LocalState = 'running' | 'stopped' | 'dead'
 
@@ -20,12 +22,12 @@ export interface LocalTestnet {
 }
 
 /**
- * Returns the testnet of this name, or undefined if it has no folder.
+ * Returns the testnet of this name, or undefined if Trellis has made no folder for one.
  * @throws LocalError if its record cannot be read.
  */
 export function findTestnet(root: string, name: string): LocalTestnet | undefined {
-  if (!listFolders(root).includes(name)) return undefined
   const folder = testnetFolder(root, name)
+  if (basename(folder) !== name || !hasTestnet(folder)) return undefined
   const record = readRecord(folder)
   return { name, folder, record, standing: standingOf(record) }
 }
@@ -49,6 +51,13 @@ export function chooseTestnet(root: string, name: string | undefined): LocalTest
   if (name !== undefined) {
     const found = findTestnet(root, name)
     if (found) return found
+    const folder = testnetFolder(root, name)
+    if (basename(folder) === name && isForeign(folder))
+      throw new LocalError(
+        'not-found',
+        `${folder} is not the folder of a testnet, so Trellis leaves it alone`,
+        '`trellis status` lists the testnets',
+      )
     const names = listFolders(root)
     const nearest = nearestOf(name, names)
     const have = names.length === 0 ? 'none runs' : `known: ${names.slice(0, 8).join(', ')}`
@@ -71,6 +80,10 @@ export function chooseTestnet(root: string, name: string | undefined): LocalTest
     'give the name of one',
   )
 }
+
+/** Returns whether the data of a testnet come from a saved file, and Trellis has not checked them yet. */
+export const isUnproven = ({ folder, record }: Pick<LocalTestnet, 'folder' | 'record'>): boolean =>
+  record?.restored !== undefined && isUnused(folder)
 
 function standingOf(record: TestnetRecord | undefined): LocalState {
   if (record !== undefined && isAlive(record.supervisor)) return 'running'

@@ -2,18 +2,17 @@
 // and supervise.ts, which decides when a testnet that ends is deleted, for example when its ttl expires or it was
 // temporary. A testnet whose restore has failed is deleted too, because the saved file still has its data.
 
-import { rmSync } from 'node:fs'
 import { fromSystemError } from '../errors.ts'
+import { removeFolder } from '../state/own-folder.ts'
 import type { TestnetRecord } from '../state/record.ts'
-import { removalOptions } from '../state/state-folder.ts'
 
 /**
- * Deletes the testnet's folder. Its processes must have ended.
+ * Deletes the testnet's folder, except for what the user has put into it. Its processes must have ended.
  * @throws LocalError if the folder cannot be deleted.
  */
 export function deleteTestnet(folder: string): void {
   try {
-    rmSync(folder, removalOptions)
+    removeFolder(folder)
   } catch (error) {
     throw fromSystemError(error, folder)
   }

@@ -1,12 +1,13 @@
 // `trellis down`: stops a testnet, and deletes its data unless it is to be kept.
 
-import { isUnused } from '../state/state-folder.ts'
-import type { LocalTestnet } from '../state/testnets.ts'
+import { isUnused } from '../state/own-folder.ts'
+import { isUnproven, type LocalTestnet } from '../state/testnets.ts'
 import { clearEngine, deleteTestnet } from './delete-testnet.ts'
 import { stopTestnet } from './stop-testnet.ts'
 
 /**
  * Takes the testnet down, and resolves with the number of node processes that had lost their testnet supervisor.
+ * Restored data that were never checked are not kept, because the saved file still has them.
  * @throws LocalError
  */
 export async function takeDown(
@@ -16,6 +17,6 @@ export async function takeDown(
 ): Promise<number> {
   const orphans = await stopTestnet(testnet, progress)
   await clearEngine(testnet.record, keepData && !isUnused(testnet.folder))
-  if (!keepData) deleteTestnet(testnet.folder)
+  if (!keepData || isUnproven(testnet)) deleteTestnet(testnet.folder)
   return orphans
 }

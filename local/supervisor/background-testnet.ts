@@ -9,8 +9,10 @@ import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.
 import { nodeEnvironment } from '../../testnet/program.ts'
 import { LocalError } from '../errors.ts'
 import { tailLog } from '../state/log-file.ts'
-import type { TestnetRecord } from '../state/record.ts'
+import { refOf } from '../state/process-identity.ts'
+import { hasNamespaces, readRecord, type TestnetRecord, writeRecord } from '../state/record.ts'
 import { removalOptions, supervisorLog, testnetFolder } from '../state/state-folder.ts'
+import { startGuard } from '../stop/guard.ts'
 import { type EndCause, supervise } from './supervise.ts'
 
 /**
@@ -21,6 +23,9 @@ import { type EndCause, supervise } from './supervise.ts'
  * - `private`: it is deleted too. It has its own state root, so that its name cannot collide with another.
  */
 export type Lifetime = 'detached' | 'foreground' | 'temporary' | 'private'
+
+/** Returns whether a testnet is deleted when its owner ends. */
+export const endsWithOwner = (lifetime: Lifetime): boolean => lifetime === 'temporary' || lifetime === 'private'
 
 interface Assignment {
   readonly root: string
@@ -110,6 +115,10 @@ export async function serveOwner(
   signals: { readonly stop: AbortSignal; readonly force: AbortSignal },
 ): Promise<number> {
   let { lifetime, ...assignment } = JSON.parse(argument) as Assignment
+  const folder = testnetFolder(assignment.root, assignment.name)
+  const record = takeOver(folder)
+  if (!record) return 1
+  const endGuard = record.engine || hasNamespaces(record) ? undefined : startGuard(folder)
   const abandoned = new AbortController()
   const killed = new AbortController()
   const detach = (): void => {
@@ -123,7 +132,7 @@ export async function serveOwner(
     ...assignment,
     stop: AbortSignal.any([signals.stop, abandoned.signal]),
     force: AbortSignal.any([signals.force, killed.signal]),
-    isTemporary: () => lifetime === 'temporary' || lifetime === 'private',
+    isTemporary: () => endsWithOwner(lifetime),
     isUnwanted: () => abandoned.signal.aborted && lifetime !== 'foreground',
     onChange: record => (!isReady || lifetime === 'foreground') && owner.notify('onChange', record),
     onReady: record => {
@@ -135,11 +144,27 @@ export async function serveOwner(
       owner.notify('warn', message)
     },
   }).then(cause => ({ cause }), failureReport)
+  await endGuard?.()
   if (abandoned.signal.aborted && lifetime === 'private') rmSync(assignment.root, removalOptions)
   if ('message' in last) console.error(last.message)
   await owner.call.onEnd(last).catch(() => {})
   owner.close()
   return 'message' in last ? 1 : 0
+}
+
+/**
+ * Puts this process into the record in place of its owner, and returns the record. Returns undefined if the owner was
+ * killed before, because another command may then be cleaning up after it.
+ */
+function takeOver(folder: string): TestnetRecord | undefined {
+  const record = readRecord(folder)
+  if (record?.supervisor?.pid !== process.ppid) return undefined
+  try {
+    writeRecord(folder, { ...record, supervisor: refOf(process.pid) ?? null })
+  } catch {
+    // The next write fails too, and is reported to the owner.
+  }
+  return record
 }
 
 function failureReport(error: Error): Failure {

@@ -22,7 +22,6 @@ import { nativeTracer, niceOf, sidecarEnvironment } from '../start/program.ts'
 import { appendToLog, boundLog, tailLog } from '../state/log-file.ts'
 import type { NodeRecord, TestnetRecord } from '../state/record.ts'
 import { nodeConfigFile, nodeDataFolder, nodeFolder, nodeLogFile } from '../state/state-folder.ts'
-import { wakeAt } from '../stop/wake.ts'
 
 export interface SupervisedHandle extends Pick<NodeSupervisor, 'start' | 'act' | 'limitMemory'> {
   stop(force: boolean): Promise<void>
@@ -71,7 +70,8 @@ export function childHandle(node: NodeRecord, reports: NodeReports, site: ChildS
       const env = {
         ...nodeEnvironment(process.env),
         ...('problem' in tracer && { [NATIVE_PROBLEM_VARIABLE]: tracer.problem }),
-        ...(address.client && { ...sidecarEnvironment, ...daemonMark(cwd) }),
+        ...(address.client && sidecarEnvironment),
+        ...daemonMark(cwd),
       }
       // The node gets a new session, so that Ctrl-C reaches only the testnet supervisor, which then ends the nodes in
       // order.
@@ -98,8 +98,6 @@ export function childHandle(node: NodeRecord, reports: NodeReports, site: ChildS
     },
     isStarting,
     isEnding: () => network?.isEnding === true,
-    // In namespaces the node ends with the testnet supervisor, so it cannot be left paused.
-    ...(!network && { wakeAt }),
   })
   return Object.assign(supervised, { readiness: () => readinessOf(address.host, address.http) })
 }

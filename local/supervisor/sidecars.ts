@@ -9,14 +9,14 @@ import { required } from '../../foundation/required.ts'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { commandLine } from '../../runtime/supervisor/command-line.ts'
-import { killDaemons } from '../../runtime/supervisor/daemons.ts'
+import { daemonMark, killDaemons } from '../../runtime/supervisor/daemons.ts'
 import { STOP_GRACE_MS } from '../../runtime/supervisor/restart-policy.ts'
 import { nodeEnvironment } from '../../testnet/program.ts'
 import { fromSystemError } from '../errors.ts'
 import type { Namespaces } from '../network/namespaces.ts'
 import { hasSidecar, nativeTracer, niceOf, sidecarEnvironment } from '../start/program.ts'
 import type { NodeRecord, TestnetRecord } from '../state/record.ts'
-import { nodeConfigFile, nodeDataFolder, nodeFolder, nodeLogFile } from '../state/state-folder.ts'
+import { nodeConfigFile, nodeDataFolder, nodeFolder, nodeLogFile, nodesFolder } from '../state/state-folder.ts'
 import type { NodeReports, SupervisedHandle } from './node-handle.ts'
 
 const ANSWERS_WITHIN_MS = 4_000
@@ -110,12 +110,12 @@ export class Sidecars {
 
   /** Starts the process, inside the testnet's namespaces if it has any, and returns the connection to it. */
   #spawn(command: readonly string[]): RpcConnection<SharedCalls> {
-    // This last argument lets `trellis down` find the process after the testnet supervisor has died.
-    const mark = nodeFolder(this.#folder, '*')
-    const [program = '', ...args] = commandLine([...command, '--shared', mark], {
+    // The last argument shows in a list of processes which testnet this one serves.
+    const nodes = nodesFolder(this.#folder)
+    const [program = '', ...args] = commandLine([...command, '--shared', nodes], {
       enter: this.#network?.enterGateway(),
     })
-    const env = { ...nodeEnvironment(process.env), ...sidecarEnvironment }
+    const env = { ...nodeEnvironment(process.env), ...sidecarEnvironment, ...daemonMark(nodes) }
     // In namespaces the child inherits the machine's /proc, in which it looks up the outer pids of its clients.
     const proc = this.#network ? [openSync('/proc', 'r')] : []
     // The child gets a new session, so that Ctrl-C reaches only the testnet supervisor, which ends the nodes in order.

@@ -10,8 +10,10 @@ import { required } from '../../foundation/required.ts'
 import { upAdvice } from '../advice.ts'
 import { LocalError } from '../errors.ts'
 import { type NodeSite, processSite, type SiteOptions } from '../site.ts'
+import { discardUnused, isUnused, keepFromNowOn } from '../state/own-folder.ts'
 import { hasAttachedNodes, readRecord, type TestnetRecord } from '../state/record.ts'
-import { discardUnused, isUnused, testnetFolder } from '../state/state-folder.ts'
+import { testnetFolder } from '../state/state-folder.ts'
+import { isUnproven } from '../state/testnets.ts'
 import { clearEngine, deleteTestnet } from '../stop/delete-testnet.ts'
 import { leaveStopped } from '../stop/stop-testnet.ts'
 import { serveControl } from './control.ts'
@@ -77,9 +79,6 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   const cancelAlarm = record.endsAt === undefined ? () => {} : alarmAt(record.endsAt, () => timeUp.abort())
   const ended = AbortSignal.any([stop, requested.signal, timeUp.signal, lost.signal])
   let failure: unknown
-  // Restored data must not be resumed until they have been checked. Deleting them loses nothing, because the saved file
-  // has them.
-  let isUnproven = record.restored !== undefined
   const isListed = hasListedNodes((record.testnet as Partial<Testnet>).spec ?? { groups: [] })
   try {
     await site.open(ended)
@@ -111,7 +110,7 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
     await supervisor.ready(options.readyTimeoutMs, ended, options.needsAllNodes)
     if (record.restored) await (await import('../saved/restore.ts')).checkRestored(folder, supervisor.record, ended)
     ended.throwIfAborted()
-    isUnproven = false
+    if (record.restored) keepFromNowOn(folder)
     options.onReady?.(supervisor.record)
     void awaitJoins(supervisor, ended)
     if (!ended.aborted) await new Promise(resolve => ended.addEventListener('abort', resolve, { once: true }))
@@ -119,6 +118,8 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
     if (!ended.aborted) failure = error
   }
   failure ??= lost.signal.reason
+  // The orderly end that follows reports its processes as lost too.
+  const whatWasLost: string | undefined = lost.signal.reason?.message
   cancelAlarm()
   const lacksNeededNode =
     options.needsAllNodes === true && failure instanceof LocalError && failure.code === 'node-failed'
@@ -130,7 +131,9 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
   let by: EndCause = 'signal'
   if (requested.signal.aborted) by = 'request'
   else if (timeUp.signal.aborted && !stop.aborted) by = 'ttl'
-  const keepsNothing = isUnproven || hasAttachedNodes(record)
+  // Restored data must not be resumed until they have been checked. Deleting them loses nothing, because the saved file
+  // has them. An attached testnet has no data, but its record must tell why it was lost.
+  const keepsNothing = isUnproven({ folder, record }) || (hasAttachedNodes(record) && !whatWasLost)
   const isDeleted =
     (by === 'ttl' && failure === undefined) ||
     (keepsNothing && by !== 'request') ||
@@ -138,7 +141,8 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
     options.isUnwanted?.()
   if (isDeleted || (by !== 'request' && isUnused(folder))) await clearEngine(record).catch(error => warn(error.message))
   if (isDeleted) deleteTestnet(folder)
-  else if (by === 'request' || !discardUnused(folder)) leaveStopped(folder, supervisor.record)
+  else if (by === 'request' || !discardUnused(folder))
+    leaveStopped(folder, { ...supervisor.record, reason: whatWasLost })
   if (failure !== undefined) throw failure
   return by
 }

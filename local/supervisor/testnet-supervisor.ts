@@ -10,6 +10,7 @@ import { AttachedNode } from '../attached/node.ts'
 import { LocalError } from '../errors.ts'
 import type { NodeSite } from '../site.ts'
 import { cannotRunError, notReadyError } from '../start/start-failure.ts'
+import { keepFromNowOn } from '../state/own-folder.ts'
 import { identityOf } from '../state/process-identity.ts'
 import {
   cannotRun,
@@ -19,7 +20,6 @@ import {
   type TestnetRecord,
   writeRecord,
 } from '../state/record.ts'
-import { keepFromNowOn } from '../state/state-folder.ts'
 import { LocalNode } from './local-node.ts'
 
 /** The record is written at most once in this time. */
@@ -173,7 +173,8 @@ export class TestnetSupervisor {
   #changed(): void {
     if (!this.#wasReady && this.record.nodes.some(node => node.state === 'ready' && followsChain(node))) {
       this.#wasReady = true
-      keepFromNowOn(this.#options.folder)
+      // Restored data are kept only after they have been checked.
+      if (!this.#base.restored) keepFromNowOn(this.#options.folder)
     }
     this.#startNext()
     this.#options.onChange?.(this.record)

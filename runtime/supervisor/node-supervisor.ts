@@ -69,8 +69,6 @@ export interface ProcessSite<Life = NodeLife> extends DataPaths {
   awaitsPeers?(): boolean
   /** Whether all processes are being ended, so that an end is no crash. */
   isEnding?(): boolean
-  /** Makes sure that a pause ends even without the node supervisor. Returns the function that cancels this. */
-  wakeAt?(pid: number, until: number): () => void
 }
 
 /** A program inside a node has no data and no log of its own, and its owner decides what follows a crash. */
@@ -102,7 +100,7 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
   readonly #hold = new NodeHold({
     end: (action, options) => this.#takeDown(action, options),
     start: was => (was === 'down' ? this.#startAgain() : this.#reviveCrashed()),
-    freeze: ({ until }) => this.#freeze(until),
+    freeze: () => this.#freeze(),
     thaw: () => this.#thaw(),
     dropOtherBuild: () => this.#dropOtherBuild(),
     extendOtherBuild: until => this.setBuild(this.#otherBuild, until),
@@ -115,7 +113,6 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
     undo: () => this.act('restore'),
     inTurn: expire => this.#hold.untilIdle().then(expire),
   })
-  #cancelWake: (() => void) | undefined
   #crashes: number[] = []
   #restarts = 0
   /** The limit of the memory for which the node supervisor has killed the process. */
@@ -237,21 +234,18 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
    * Stops all threads. It also does so for a program that is already paused, because the end of a pause of the whole
    * node may have continued it.
    */
-  async #freeze(until: number | undefined): Promise<ProcessAct> {
+  async #freeze(): Promise<ProcessAct> {
     const life = this.#life
     const pid = this.#state === 'paused' ? null : this.pid
     if (pid !== null) this.#setState('paused')
-    this.#cancelWake?.()
     if (this.#state !== 'paused') this.#hold.forget()
     if (this.pid === null) return { pid }
-    if (until !== undefined) this.#cancelWake = this.#site.wakeAt?.(this.pid, until)
     const isPaused = (): boolean => this.#running === life && this.#state === 'paused' && this.#isWanted
     return { pid, runningThreads: (await required(life, 'the life of a running process').pause(isPaused)) || undefined }
   }
 
   #thaw(): void {
     if (this.#state !== 'paused') return
-    this.#cancelWake?.()
     this.#running?.resume()
     this.#setState('running')
   }
@@ -294,7 +288,6 @@ export class NodeSupervisor<Life extends NodeLife = NodeLife> {
   #cancelRestarts(): void {
     this.#isWanted = false
     clearTimeout(this.#restartTimer)
-    this.#cancelWake?.()
   }
 
   /** Sends the stop signal, and SIGKILL after the grace period. Without one it only kills. */

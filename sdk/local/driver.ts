@@ -1,14 +1,16 @@
 // The driver for testnets on this machine. It reads the records of their supervisors, the status of their nodes, and
 // their log files.
 
+import { join } from 'node:path'
 import type { Ability } from '../../api/abilities.ts'
 import { nearestOf } from '../../api/parsing/explain.ts'
 import { joinsText } from '../../api/testnet/join-time.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
-import { downAdvice, upAdvice } from '../../local/advice.ts'
+import { downAdvice, lossText, upAdvice } from '../../local/advice.ts'
 import { restartNode } from '../../local/restart-node.ts'
 import { planAddresses } from '../../local/start/addresses.ts'
 import { usedHosts } from '../../local/start/provision.ts'
+import { foreignEntries, hasTestnet } from '../../local/state/own-folder.ts'
 import { hasAttachedNodes, pendingJoins } from '../../local/state/record.ts'
 import { ListedRuns } from '../../local/state/runs.ts'
 import { rootOfStateFolders, testnetFolder } from '../../local/state/state-folder.ts'
@@ -92,9 +94,10 @@ export function localDriver(userEnv: NodeJS.ProcessEnv, ownRoot?: string): Drive
       let orphans = 0
       for (const each of all) orphans += await takeDown(each, keepData && !hasAttachedNodes(each.record), onProgress)
       const others = all.flatMap(each => (each.name === testnet.name ? [] : each.name))
-      const ended = { name: testnet.name, orphans, ...(others.length > 0 && { others }) }
+      const spared = all.flatMap(({ folder }) => foreignEntries(folder).map(entry => join(folder, entry)))
+      const ended = { name: testnet.name, orphans, ...(others.length > 0 && { others }), ...(!keepData && { spared }) }
       if (hasAttachedNodes(testnet.record)) return { ...ended, isDetached: true }
-      return { ...ended, ...(keepData && { keptIn: testnet.folder }) }
+      return { ...ended, ...(keepData && hasTestnet(testnet.folder) && { keptIn: testnet.folder }) }
     },
     restart: async ({ testnet: name, node, wipe, force }, onProgress, signal) => {
       const testnet = chooseTestnet(root, name)
@@ -142,20 +145,20 @@ async function listNodes(testnet: LocalTestnet): Promise<WithNotes<NodeRow[]>> {
   const observation = await askNodes({ name: testnet.name, nodes: testnet.standing === 'running' ? nodes : [] })
   const value = nodeRows(nodes, observation.nodes)
   const troubles = testnet.standing === 'running' ? nodeTroubles(testnet.name, value, hasAttachedNodes({ nodes })) : []
-  return { value, notes: [...deadNote(testnet), ...troubles] }
+  return { value, notes: [...lossNote(testnet), ...troubles] }
 }
 
-const deadNote = ({ name, standing, record }: LocalTestnet): string[] =>
-  standing === 'dead'
-    ? [
-        `the supervisor of ${name} is gone; ${upAdvice({ file: 'FILE', ...record, name })}, ${downAdvice(name, hasAttachedNodes(record))}`,
-      ]
-    : []
+function lossNote(testnet: LocalTestnet): string[] {
+  const { name, record } = testnet
+  const loss = lossText(testnet)
+  if (!loss) return []
+  return [`${loss}; ${upAdvice({ file: 'FILE', ...record, name })}, ${downAdvice(name, hasAttachedNodes(record))}`]
+}
 
 async function reportTestnet(testnet: LocalTestnet): Promise<WithNotes<TestnetReport>> {
   const { name, record } = testnet
   if (record === undefined || testnet.standing !== 'running') {
-    return { value: { ...summarizeTestnet(testnet, undefined, Date.now()), conditions: [] }, notes: deadNote(testnet) }
+    return { value: { ...summarizeTestnet(testnet, undefined, Date.now()), conditions: [] }, notes: lossNote(testnet) }
   }
   const now = await askNodes(record)
   const rows = nodeRows(record.nodes, now.nodes)

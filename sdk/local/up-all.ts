@@ -1,9 +1,6 @@
 // Starts the Testnets of one file. Each has its own supervisor, and starts as soon as the testnets that it uses are
 // ready. They stop together.
 
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { resolve } from 'node:path'
 import {
   foreignUses,
   joinTestnets,
@@ -15,7 +12,8 @@ import {
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { required } from '../../foundation/required.ts'
 import { savedPart } from '../../local/saved/manifest.ts'
-import { removalOptions, rootOfStateFolders } from '../../local/state/state-folder.ts'
+import { rootOfStateFolders } from '../../local/state/state-folder.ts'
+import { temporaryFolder } from '../../local/state/temporary.ts'
 import { findTestnet, type LocalTestnet } from '../../local/state/testnets.ts'
 import { stopTestnet } from '../../local/stop/stop-testnet.ts'
 import { usedProcessOf } from '../../testnet/network/used-testnets.ts'
@@ -35,8 +33,8 @@ export async function upHere(
   signal: AbortSignal,
 ): Promise<StartedTestnet> {
   const all = testnetsIn(request.testnet)
-  const isPrivate = request.lifetime === 'private'
-  const root = isPrivate ? mkdtempSync(resolve(tmpdir(), 'trellis-own-')) : rootOfStateFolders(env)
+  const privateRoot = request.lifetime === 'private' ? temporaryFolder('own') : undefined
+  const root = privateRoot?.path ?? rootOfStateFolders(env)
   const hadData = all.some(({ metadata }) => findTestnet(root, metadata.name))
   const ending = new AbortController()
   const either = AbortSignal.any([signal, ending.signal])
@@ -59,7 +57,7 @@ export async function upHere(
     try {
       for (const each of [...started.values()].reverse()) await each.stop()
     } finally {
-      if (isPrivate) rmSync(root, removalOptions)
+      privateRoot?.remove()
     }
   }
   // Ends all testnets after one has failed, and rethrows. Their data stays if any of them existed before.

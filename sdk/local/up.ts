@@ -10,13 +10,15 @@ import { LocalError } from '../../local/errors.ts'
 import { savedPlaceText } from '../../local/saved/manifest.ts'
 import { type ProvisionedTestnet, type ProvisionOptions, provision } from '../../local/start/provision.ts'
 import { readyTimeoutMs } from '../../local/start/ready-timeout.ts'
+import { type Note, note, randomId } from '../../local/state/ledger.ts'
+import { discardUnused } from '../../local/state/own-folder.ts'
 import { hasAttachedNodes, restoresFailure, type TestnetRecord } from '../../local/state/record.ts'
-import { discardUnused, targetsFile } from '../../local/state/state-folder.ts'
-import { findTestnet } from '../../local/state/testnets.ts'
+import { targetsFile, testnetFolder } from '../../local/state/state-folder.ts'
+import { findTestnet, isUnproven } from '../../local/state/testnets.ts'
 import { supervisorGraceMs } from '../../local/stop/stop-testnet.ts'
 import { takeDown } from '../../local/stop/take-down.ts'
 import { askNodes } from '../../local/supervisor/ask-nodes.ts'
-import { BackgroundTestnet } from '../../local/supervisor/background-testnet.ts'
+import { BackgroundTestnet, endsWithOwner } from '../../local/supervisor/background-testnet.ts'
 import { namesImages } from '../../testnet/containers/images.ts'
 import { plannedFacts } from '../../testnet/experiments/facts.ts'
 import { localConditions } from '../../testnet/state/convergence.ts'
@@ -71,10 +73,27 @@ export async function upOne(
     signal,
     env,
   }
-  const provisioned = await provision({ root: request.root, ...options }, text => progress.line(text))
+  await discardUnproven(request.root, name, progress)
+  const id = randomId()
+  const isTemporary = endsWithOwner(request.lifetime)
+  const noted = note({ kind: 'testnet', folder: testnetFolder(request.root, name), id, isTemporary })
+  const provisioned = await provision({ root: request.root, id, ...options }, text => progress.line(text)).catch(
+    error => {
+      noted.forget()
+      throw error
+    },
+  )
   if (provisioned.resumed) progress.line(`${name} continues from the data in ${provisioned.folder}`)
   if (from) progress.line(`${name} continues from ${savedPlaceText(from.manifest, shownPath(from.path))}`)
-  return startSupervisor(request.root, provisioned, request, progress, signal)
+  return startSupervisor(request.root, provisioned, request, noted, progress, signal)
+}
+
+/** Deletes what an interrupted `up --from` has left, because only the saved file has these data whole. */
+async function discardUnproven(root: string, name: string, progress: StepListener): Promise<void> {
+  const found = findTestnet(root, name)
+  if (!found?.record?.restored || found.standing === 'running' || !isUnproven(found)) return
+  progress.line(`deleting the data of ${name}: its start from ${shownPath(found.record.restored.path)} was interrupted`)
+  await takeDown(found, false, text => progress.line(text))
 }
 
 /** Starts the supervisor's process, shows its progress, and returns the handle with which to await and stop it. */
@@ -82,10 +101,12 @@ function startSupervisor(
   root: string,
   { folder, record, resumed }: ProvisionedTestnet,
   { testnet, lifetime, timeoutMs = readyTimeoutMs(testnet), allowsFailedNodes, force }: UpRequest,
+  noted: Note,
   progress: StepListener,
   signal: AbortSignal,
 ): StartedHere {
   const { name } = record
+  const isTemporary = endsWithOwner(lifetime)
   const interrupted = new LocalError('interrupted', 'interrupted', 'run it again')
   let latest = record
   let isWaitShown = false
@@ -122,11 +143,16 @@ function startSupervisor(
   }
   const ended = async () => {
     const end = await supervisor.ended
-    if (!(end instanceof LocalError)) return end
-    if (end.code !== 'supervisor-gone') throw end
     // The supervisor was killed, perhaps before it took over from this process.
-    await clear(true)
-    throw signal.aborted ? interrupted : end
+    const wasKilled = end instanceof LocalError && end.code === 'supervisor-gone'
+    if (wasKilled) await clear(true)
+    if (!isTemporary || !existsSync(folder)) noted.forget()
+    if (!(end instanceof LocalError)) return end
+    throw wasKilled && signal.aborted ? interrupted : end
+  }
+  const detach = (): void => {
+    noted.forget()
+    supervisor.order('detach')
   }
   return {
     ready: async () => {
@@ -139,7 +165,8 @@ function startSupervisor(
       wasReady = true
       onChange = troubleReporter(name, ready.nodes, line => progress.line(line), hasAttachedNodes(ready))
       if (lifetime !== 'foreground') signal.removeEventListener('abort', stop)
-      if (lifetime === 'detached') supervisor.order('detach')
+      if (!isTemporary) noted.forget()
+      if (lifetime === 'detached') detach()
       await warnIfUnconnected(ready, progress, signal)
       return undefined
     },
@@ -150,8 +177,9 @@ function startSupervisor(
       // `ready` has thrown any earlier failure. A later one explains why a run has lost its nodes.
       if (wasReady && end instanceof LocalError) progress.line(end.message)
       await clear(false)
+      noted.forget()
     },
-    detach: () => supervisor.order('detach'),
+    detach,
     local: {
       root,
       folder,

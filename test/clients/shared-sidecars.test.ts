@@ -117,6 +117,7 @@ describe.skipIf(!canRun)('three nodes of an ordinary user', () => {
     expect(readFileSync(join(folder(), 'supervisor.log'), 'utf8')).toContain(
       'the process of the sidecars was ended by SIGKILL',
     )
+    expect((await cli.run('status')).stderr).toContain('has stopped: the process of the sidecars was ended by SIGKILL')
     expect(crashesOf(node(2))).toEqual([])
   })
 })

@@ -10,10 +10,10 @@ import { clients } from '../../clients/families/presets.ts'
 import { builtProgram } from '../../foundation/programs/cache-folder.ts'
 import { goProgram } from '../../foundation/programs/go-tool.ts'
 import { findObstacle } from '../../local/network/support.ts'
-import { findByArgument } from '../../local/state/process-identity.ts'
 import { findInPath } from '../../sdk/shell-line.ts'
 import installTools from '../agent/tools.setup.ts'
 import type { CommandLine } from '../local/command-line.ts'
+import { findByArgument } from '../support/find-processes.ts'
 import { debianClient } from './debian.ts'
 
 /** The version that runs beside the pinned one in a testnet of two versions. */

@@ -8,6 +8,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { isAlive } from '../../local/state/process-identity.ts'
 import { readRecord, type TestnetRecord } from '../../local/state/record.ts'
 import { recordFile } from '../../local/state/state-folder.ts'
+import { findByArgument } from '../support/find-processes.ts'
 import { callCommand } from './call-command.ts'
 import { type CommandLine, commandLine, type Outcome, type Started, testnetYaml } from './command-line.ts'
 import { eventually } from './testnet-folder.ts'
@@ -82,7 +83,7 @@ test('a supervisor that gets SIGTERM keeps the data of a first run too', async (
   await goesOn(file)
 })
 
-test('after the death of a supervisor `up` ends its nodes and continues the testnet', async () => {
+test('right after the death of a supervisor, `up` waits for the end of its nodes and continues the testnet', async () => {
   const file = cli.file('a.yaml', testnetYaml('one', { good: 2, stubborn: 1 }))
   await cli.run('up', file, '--detach')
   writeFileSync(precious, 'blocks')
@@ -90,12 +91,11 @@ test('after the death of a supervisor `up` ends its nodes and continues the test
   const before = record()!
   process.kill(before.supervisor!.pid, 'SIGKILL')
   await eventually(() => !isAlive(before.supervisor), record)
-  expect(alive(before)).toBe(true)
-  expect(await goesOn(file)).toMatchObject({
-    code: 0,
-    stderr: expect.stringContaining('ending node processes without a supervisor: 3'),
-  })
+  expect((await goesOn(file)).code).toBe(0)
   expect(alive(before)).toBe(false)
+  // The guard of the dead supervisor must not take the new nodes for its own.
+  await eventually(() => findByArgument(argument => argument === folder).length === 1, record)
+  expect(record()?.nodes.map(node => [isAlive(node.process), node.restarts])).toEqual(Array(3).fill([true, 0]))
 })
 
 test('a damaged record is refused with advice that keeps the data', async () => {

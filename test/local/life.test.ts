@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { isAlive } from '../../local/state/process-identity.ts'
 import { readRecord, type TestnetRecord } from '../../local/state/record.ts'
+import { findByArgument } from '../support/find-processes.ts'
 import { callCommand } from './call-command.ts'
 import { type CommandLine, commandLine, experimentYaml, testnetYaml } from './command-line.ts'
 import { eventually } from './testnet-folder.ts'
@@ -123,13 +124,14 @@ test('interrupted before the detached supervisor listens: exit code 130, nothing
   expect(folders()).toEqual([])
 })
 
-test('a killed supervisor: status says what to do, and down ends the remaining nodes', async () => {
+test('a killed supervisor: status says what to do, and down ends the nodes that its guard has not ended', async () => {
   const file = cli.file('a.yaml', testnetYaml('one', { good: 2, stubborn: 1 }))
   await cli.run('up', file, '-d')
   const before = await eventually(
     () => record('one')?.phase === 'running' && record('one'),
     () => record('one'),
   )
+  for (const { pid } of findByArgument(argument => argument === join(cli.home, 'one'))) process.kill(pid, 'SIGKILL')
   process.kill(before ? (before.supervisor?.pid ?? 0) : 0, 'SIGKILL')
   await eventually(
     () => before && !isAlive(before.supervisor),

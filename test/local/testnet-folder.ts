@@ -3,15 +3,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { planAddresses } from '../../local/start/addresses.ts'
+import { claimFolder } from '../../local/state/own-folder.ts'
 import type { TestnetRecord } from '../../local/state/record.ts'
 import { writeRecord } from '../../local/state/record.ts'
-import {
-  claimFolder,
-  nodeConfigFile,
-  nodeDataFolder,
-  nodeFolder,
-  testnetFolder,
-} from '../../local/state/state-folder.ts'
+import { nodeConfigFile, nodeDataFolder, nodeFolder, testnetFolder } from '../../local/state/state-folder.ts'
 import { until } from '../cluster/until.ts'
 
 export const stub = resolve(import.meta.dirname, '../fixtures/stub-node.ts')
