@@ -3,7 +3,8 @@
 
 interface Manifest {
   readonly dependencies: Readonly<Record<string, string>>
-  readonly devDependencies: { readonly esbuild: string }
+  readonly devDependencies: Readonly<Record<string, string>>
+  readonly peerDependencies?: Readonly<Record<string, string>>
 }
 
 interface LockedPackage {
@@ -41,19 +42,41 @@ const notInDemo = [
   'zx',
 ]
 
+/** The demo needs none of these, which only check, test and generate the sources. */
+const developmentTools = [
+  '@biomejs/biome',
+  '@grafana/grafana-foundation-sdk',
+  '@swc/core',
+  'dependency-cruiser',
+  'fast-check',
+  'github-slugger',
+  'json-schema-to-typescript',
+  'knip',
+  'marked',
+  'playwright-core',
+  'solc',
+  'typescript',
+  'viem',
+  'vitest',
+]
+
+const isInDemo = (name: string): boolean =>
+  !notInDemo.includes(name) && !developmentTools.includes(name) && !name.startsWith('@types/')
+
+const forDemo = (packages: Manifest['dependencies']): Manifest['dependencies'] =>
+  Object.fromEntries(Object.entries(packages).filter(([name]) => isInDemo(name)))
+
 /** Returns the manifest with what the demo needs. npm then skips the rest of the lock file. */
 export const demoManifest = (manifest: Manifest): Manifest => ({
   ...manifest,
-  dependencies: Object.fromEntries(Object.entries(manifest.dependencies).filter(([name]) => !notInDemo.includes(name))),
-  devDependencies: { esbuild: manifest.devDependencies.esbuild },
+  dependencies: forDemo(manifest.dependencies),
+  devDependencies: forDemo(manifest.devDependencies),
+  peerDependencies: {},
 })
 
-const namesIn = ({ dependencies, devDependencies }: Manifest): string[] =>
-  Object.keys({ ...dependencies, ...devDependencies })
-
 /** Returns the names of our dependencies that the demo cannot import. */
-export const missingInDemo = (manifest: Manifest): string[] =>
-  namesIn(manifest).filter(name => !namesIn(demoManifest(manifest)).includes(name))
+export const missingInDemo = ({ dependencies, devDependencies }: Manifest): string[] =>
+  Object.keys({ ...dependencies, ...devDependencies }).filter(name => !isInDemo(name))
 
 /**
  * Returns the lock file with the address of each archive in the given registry. The committed lock file names no

@@ -44,6 +44,8 @@ const isInstalled = () => [wanted, complete].includes(readStamp())
 const WORK = '.setup'
 // No dependency needs its install script, because classic-level, sodium-native and esbuild ship prebuilt binaries.
 const NPM_OPTIONS = ['--ignore-scripts', '--no-progress', '--loglevel=error']
+// An npm command that runs this script passes its own options on, such as those of `npm install --global`.
+const IN_PROJECT = ['--global=false', '--location=project', '--dry-run=false']
 const shell = process.platform === 'win32'
 
 /** Runs a program, and resolves with true if it succeeds. All its output goes to stderr. */
@@ -60,7 +62,7 @@ async function installPackages(cwd) {
   const install = lockText => {
     writeFileSync(join(cwd, 'package-lock.json'), lockText)
     // The build needs the development packages, which npm leaves out with NODE_ENV=production, as in some CI jobs.
-    return run(cwd, 'npm', ['ci', '--include=dev', '--no-audit', '--no-fund', ...NPM_OPTIONS])
+    return run(cwd, 'npm', ['ci', '--include=dev', '--no-audit', '--no-fund', ...IN_PROJECT, ...NPM_OPTIONS])
   }
   const registry = spawnSync('npm', ['config', 'get', 'registry'], { cwd, shell, encoding: 'utf8' }).stdout?.trim()
   if (registry && (await install(JSON.stringify(withArchives(JSON.parse(lock), registry))))) return true

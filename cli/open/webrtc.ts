@@ -16,8 +16,8 @@ export function requireWebrtc(): void {
     import.meta.resolve(LIBRARY)
   } catch {
     const folder = packageFolder()
-    const { dependencies, peerDependencies } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-    const range: string = { ...dependencies, ...peerDependencies }[LIBRARY]
+    const { peerDependencies } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
+    const range: string = peerDependencies[LIBRARY]
     const where = /\/lib\/node_modules\/[^/]+$/.test(folder) ? '--global' : '--save-dev'
     throw new UsageError(
       `--transport webrtc needs the optional package ${LIBRARY}`,
