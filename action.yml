@@ -48,7 +48,7 @@ runs:
         [ "${major%%.*}" -ge 26 ] || echo 'lacks-node=true' >> "$GITHUB_OUTPUT"
     - name: Get Node 26
       if: steps.job.outputs.lacks-node == 'true'
-      uses: actions/setup-node@v5
+      uses: actions/setup-node@v7
       with:
         node-version: 26
         package-manager-cache: false
@@ -90,7 +90,7 @@ runs:
       run: exec "$TRELLIS_NODEJS" "$GITHUB_ACTION_PATH/tools/action/main.ts"
     - name: Upload the results
       if: ${{ !cancelled() && steps.run.outputs.junit != '' }}
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ inputs.artifact }}
         path: ${{ steps.run.outputs.folder }}

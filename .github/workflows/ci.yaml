@@ -36,17 +36,17 @@ jobs:
     env:
       XDG_CACHE_HOME: /cache
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: '1.27'
           cache: false
       - uses: dtolnay/rust-toolchain@stable
         if: env.IS_FULL == 'true'
       # The versions in Debian 12 are too old.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         id: languages
         with:
           init-shell: none
@@ -56,7 +56,7 @@ jobs:
         env:
           LANGUAGES: ${{ steps.languages.outputs.environment-path }}
       - name: Restore the clients and tools that Go has built
-        uses: actions/cache@v4
+        uses: actions/cache@v6
         with:
           path: /cache/trellis/tools-*
           key: tools-${{ env.IS_FULL }}-${{ hashFiles('clients/*/preset/*.ts', 'test/support/test-tools.ts', 'test/clients/testnet.ts') }}
@@ -81,16 +81,16 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           package-manager-cache: false
       - run: npm run demo
       - run: npm test
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         if: runner.os == 'Linux'
         with:
           environment-name: compiler
@@ -105,7 +105,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - uses: ./

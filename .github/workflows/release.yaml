@@ -23,10 +23,10 @@ jobs:
       - name: Refuse a private repository
         if: github.event.repository.private
         run: echo '::error::npm accepts provenance only from a public repository' && exit 1
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           package-manager-cache: false
@@ -54,7 +54,7 @@ jobs:
       image: node:26-bookworm
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Let git read the checkout of another user
@@ -63,7 +63,7 @@ jobs:
         env:
           OPTIONS: ${{ matrix.options }}
         run: npm run release -- $OPTIONS
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release-${{ matrix.architecture }}
           # `prepare` writes the checksums of both machines' files.
@@ -80,30 +80,29 @@ jobs:
     permissions:
       contents: write # the release on GitHub
       packages: write # images and charts
-      id-token: write # the provenance of the package
+      id-token: write # the login at npm, and the provenance of the package
     # The runner has skopeo, Helm and gh.
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           package-manager-cache: false
-          registry-url: https://registry.npmjs.org
       - run: npm ci --ignore-scripts
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: release-amd64
           path: release
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: release-arm64
           path: release
       # By default skopeo keeps it below /run, where the runner's user may not be allowed to write.
       - name: Choose the file of skopeo's login
         run: echo "REGISTRY_AUTH_FILE=$RUNNER_TEMP/registry-auth.json" >> "$GITHUB_ENV"
-      - name: Write the addresses and the checksums
+      - name: Write the addresses and the checksums, and try the login at npm
         run: node tools/publish/main.ts prepare
       - name: Log in to the registry
         env:
@@ -117,7 +116,6 @@ jobs:
       # This step cannot be undone, so it follows those that the package depends on.
       - name: Publish the npm package
         env:
-          NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
           NPM_CONFIG_PROVENANCE: 'true'
         run: node tools/publish/main.ts package
       - name: Create the release on GitHub

@@ -72,8 +72,8 @@ describe.skipIf(missing)('a release', () => {
     const npm = await startNpmRegistry(programs as RegistryPrograms, folder, (await freePorts(1))[0]!)
     servers.push(oci, npm)
     registry = `${oci.address}/example`
-    // As actions/setup-node writes it, but only for our scope: the dependencies come from this machine's usual registry.
-    const npmrc = `@example-owner:registry=http://${npm.address}/\n//${npm.address}/:_authToken=\${NODE_AUTH_TOKEN}\n`
+    // This registry has no trusted publishers, so npm gets a token. npm-login.test.ts has the login of the workflow.
+    const npmrc = `@example-owner:registry=http://${npm.address}/\n//${npm.address}/:_authToken=${npm.token}\n`
     writeFileSync(join(folder, 'package.json'), '{ "private": true }')
     writeFileSync(join(folder, '.npmrc'), npmrc)
     env = {
@@ -95,7 +95,6 @@ describe.skipIf(missing)('a release', () => {
     values = {
       'github.actor': registryAccount.username,
       'github.token': registryAccount.password,
-      'secrets.NPM_TOKEN': npm.token,
     }
     await writeRelease(release, { images: true })
   })

@@ -1,7 +1,6 @@
 // The steps of .github/workflows/release.yaml: `node tools/publish/main.ts STEP`, in the folder that has release/ in it. Each step
 // but `announce` can be repeated, so a workflow that failed halfway can run again.
 
-import { hash } from 'node:crypto'
 import { existsSync, mkdtempDisposableSync, readdirSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -19,6 +18,7 @@ import {
   type ReleaseDestination,
   releaseDestination,
 } from './destination.ts'
+import { assertPublishable, publishPackage } from './npm.ts'
 
 const ARCHITECTURES = ['amd64', 'arm64']
 
@@ -44,18 +44,10 @@ function checkVersions({ version }: ReleaseDestination): void {
     throw new Error(`the tag is v${version}, but ${problems.join(', ')}; correct that, and tag the new commit`)
 }
 
-const nameOnNpm = ({ packageName, version }: ReleaseDestination): string => `${packageName}@${version}`
-
-/** Returns whether npm has this version with the bytes of our package. @throws Error if it has other bytes */
-async function isPublished(destination: ReleaseDestination): Promise<boolean> {
-  const name = nameOnNpm(destination)
-  const { ok, stdout } = await $({ quiet: true, nothrow: true })`npm view ${name} dist.integrity`
-  if (!ok || stdout.trim() === '') return false
-  if (stdout.trim() === `sha512-${hash('sha512', readFileSync(packageFile), 'base64')}`) return true
-  throw new Error(`${name} is already published with other contents; release a new version`)
-}
-
-/** Fails before anything is published if a file is missing, or if a moved tag would replace the images of a published package. */
+/**
+ * Fails before anything is published if a file is missing, if npm would refuse the workflow, or if a moved tag would
+ * replace the images of a published package.
+ */
 async function prepare(destination: ReleaseDestination): Promise<void> {
   const images = releasedImages.flatMap(name =>
     ARCHITECTURES.map(architecture => releaseFiles.image(name, architecture)),
@@ -65,7 +57,7 @@ async function prepare(destination: ReleaseDestination): Promise<void> {
   if (missing.length > 0)
     throw new Error(`${folder} lacks ${missing.join(', ')}; run \`npm run release\` on each architecture`)
   addressRelease(folder, destination)
-  await isPublished(destination)
+  await assertPublishable(packageFile, destination)
 }
 
 async function login({ registry }: ReleaseDestination): Promise<void> {
@@ -95,13 +87,6 @@ async function charts({ registry }: ReleaseDestination): Promise<void> {
     await run`helm push ${join(folder, archive)} ${`oci://${registry}/charts`}`
 }
 
-/** Publishes the npm package. npm accepts a version only once, so this skips one that it has with the same bytes. */
-async function publishPackage(destination: ReleaseDestination): Promise<void> {
-  const tag = isPrerelease(destination) ? 'next' : 'latest'
-  if (await isPublished(destination)) console.log(`${nameOnNpm(destination)} is already published`)
-  else await run`npm publish ${packageFile} --access public --tag ${tag}`
-}
-
 const notesOf = (destination: ReleaseDestination): string =>
   formatReleaseNotes(destination, required(readChanges(destination.version), 'the changelog of', destination.version))
 
@@ -120,7 +105,7 @@ const steps: Readonly<Record<string, (destination: ReleaseDestination) => void |
   login,
   images,
   charts,
-  package: publishPackage,
+  package: destination => publishPackage(packageFile, destination),
   announce,
 }
 
