@@ -1,31 +1,25 @@
-// The time from the command to an open IBC channel, against a script that does the same by hand.
+// The time from the command to an open IBC channel, against a script that does the same without Trellis.
 
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { $ } from 'zx'
-import { packageFolder } from '../../../foundation/package-folder.ts'
 import { commandLine, realNodes } from '../../local/command-line.ts'
 import { against, type Row } from '../row.ts'
 
-const SCRIPT = join(packageFolder(), '../shared/clients/ibc/try.sh')
+const SCRIPT = join(import.meta.dirname, 'open-channel.sh')
 /** With this interval, Trellis sets the same `timeout_commit` as the script, which is 900 ms. */
 const BLOCK_INTERVAL = '1100ms'
 
-/** Returns the seconds from the script's first command after its installation until its channel is open, as bash traces them. */
-async function timeScript(program: string): Promise<number> {
-  const run = $({ env: { ...process.env, IBCD: program, LC_ALL: 'C' }, quiet: true, timeout: '10m' })
-  const { stderr } = await run`bash -c ${`PS4='+$EPOCHREALTIME '; set -x; . "$0"`} ${SCRIPT}`
-  const timeOf = (command: string): number => {
-    const [, time] = new RegExp(`^\\++([\\d.]+) ${command}`, 'm').exec(stderr) ?? []
-    if (!time) throw new Error(`${SCRIPT} no longer runs ${command}`)
-    return Number(time)
-  }
-  return timeOf("echo 'the channel took") - timeOf('export .?WORDS')
+/** Returns the seconds that the script needs until its channel is open. */
+async function timeScript(program: string, relayer: string): Promise<number> {
+  const run = $({ env: { ...process.env, LC_ALL: 'C' }, quiet: true, timeout: '10m' })
+  const [began, opened] = (await run`bash ${SCRIPT} ${program} ${relayer}`).stdout.split(' ')
+  return Number(opened) - Number(began)
 }
 
-/** Returns the times of a fresh start and of one from a saved testnet. Without the script they have no ratios. */
+/** Returns the times of a fresh start and of one from a saved testnet. */
 export async function timesToChannel(program: string, file: string): Promise<Row[]> {
-  const byHand = existsSync(SCRIPT) ? await timeScript(program) : undefined
+  const scripted = await timeScript(program, join(dirname(file), 'relayer'))
   const cli = commandLine(realNodes)
   const trellis = async (...args: string[]): Promise<string> => {
     const { code, stdout, stderr } = await cli.run(...args)
@@ -41,7 +35,7 @@ export async function timesToChannel(program: string, file: string): Promise<Row
       const channels = await (await fetch(`${rest}/ibc/core/channel/v1/channels`)).text()
       if (!channels.includes('STATE_OPEN')) throw new Error(`${testnet} has no open channel: ${channels}`)
     }
-    return byHand ? against(byHand, { ...row, note: 'against try.sh' }) : { ...row, note: `${SCRIPT} is missing` }
+    return against(scripted, { ...row, note: 'against open-channel.sh' })
   }
   try {
     const text = readFileSync(file, 'utf8')
