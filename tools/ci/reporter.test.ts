@@ -104,6 +104,11 @@ test('repeats a test or a setup once after an overloaded run, and names and coun
   ])
 })
 
+test('does not count the tests of an earlier step as skipped', () => {
+  expect(tallyOf(['skip'], { after: 'everyday' })).toMatchObject({ passed: 1, failures: [], skips: [] })
+  expect(tallyOf(['tagged'], { tier: 'full', after: 'everyday' }).failures).toEqual([expect.stringMatching(/slow$/)])
+})
+
 test('has the times of each file that ran', () => {
   const { times } = report.files.find(({ path }) => path === 'mixed.test.ts')!
   expect(Math.min(times!.cpu, times!.wall)).toBeGreaterThan(0)

@@ -1,6 +1,6 @@
 // Counts the results of Vitest. A test that did not run counts as a failure, unless `allowedSkips` lists it.
 import type { FileReport, SkippedTest, TestReport } from './reporter.ts'
-import { laterTags, type TierName } from './test-files.ts'
+import { isTaggedFor, type TierName } from './test-files.ts'
 
 export interface AllowedSkip {
   readonly path: string
@@ -33,6 +33,8 @@ export interface TallyRules {
   readonly expected: readonly string[]
   /** Tests that belong to a later tier than this one were left out on purpose, and do not count as skipped. */
   readonly tier: TierName
+  /** The tests of this tier have run in an earlier step, and were left out too. */
+  readonly after?: TierName
   /** These tests may skip. `any` allows all skips, for a developer's machine, which may lack root or a program. */
   readonly allowed: readonly AllowedSkip[] | 'any'
 }
@@ -59,14 +61,15 @@ export function tallyReport({ files, failures }: TestReport, rules: TallyRules):
   ])
 }
 
-function tallyFileReport({ path, passed, failures, skipped }: FileReport, { tier, allowed }: TallyRules): TestTally {
+function tallyFileReport({ path, passed, failures, skipped }: FileReport, rules: TallyRules): TestTally {
+  const { tier, after, allowed } = rules
   // After a failed setup Vitest skips the remaining tests, so only the failure is reported.
   if (failures.length > 0) return { ...emptyTally, passed, failures }
   const excuse = ({ name, note }: SkippedTest): string | undefined =>
     allowed === 'any'
       ? (note ?? 'the output above says why')
       : allowed.find(skip => skip.path === path && skip.name === name)?.reason
-  const due = skipped.filter(({ tags }) => !tags.some(tag => laterTags[tier].includes(tag)))
+  const due = skipped.filter(({ tags }) => isTaggedFor(tags, tier) && !(after && isTaggedFor(tags, after)))
   const unexcused = due.filter(test => excuse(test) === undefined)
   if (unexcused.length > 0) {
     const names = unexcused.slice(0, SHOWN_SKIPS).map(({ name, note }) => `\n    ${name}${note ? ` (${note})` : ''}`)

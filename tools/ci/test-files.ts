@@ -29,9 +29,12 @@ export const laterTags: Readonly<Record<TierName, readonly string[]>> = {
   full: [],
 }
 
-export const isInTier = ({ project, tags }: TestFile, tier: TierName): boolean =>
-  (tier !== 'everyday' || project === 'unit' || project === 'everyday') &&
+/** Returns whether a test with these tags runs in the tier, provided that its file does. */
+export const isTaggedFor = (tags: readonly string[], tier: TierName): boolean =>
   !tags.some(tag => laterTags[tier].includes(tag))
+
+export const isInTier = ({ project, tags }: TestFile, tier: TierName): boolean =>
+  (tier !== 'everyday' || project === 'unit' || project === 'everyday') && isTaggedFor(tags, tier)
 
 /** The Vitest project of a file decides which other files may run at the same time (vitest.config.ts). */
 export type TestProjectName =
