@@ -1,20 +1,16 @@
 // A release is installed by an ordinary user, on a machine without the repository.
-import { execFile, execFileSync } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { chownSync, copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { delimiter, join } from 'node:path'
+import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { findDeadLinks } from '../../tools/lint/markdown-links.ts'
 import { writeRelease } from '../../tools/release.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { testnetYaml } from '../local/command-line.ts'
+import { ordinaryUser, USER } from './ordinary-user.ts'
 
-/**
- * A user and group that nothing else on the machine runs as, unlike `nobody`, so its files are those of this test.
- * Debian's policy (9.2.2) gives the ids from 65,000 to 65,533 to no account.
- */
-const USER = 65_000 + (process.pid % 500)
 const MAX_COMMAND_MS = 90_000
 const execute = promisify(execFile)
 const folders: string[] = []
@@ -72,30 +68,6 @@ test('the package has the licences of what its programs, its page, its tracer an
   expect(existsSync(join(folder, 'dist/operator.js'))).toBe(false)
 })
 
-/** Runs programs as `USER` in `/`, with npm's settings of this machine and nothing of our own environment. */
-function ordinaryUser(home: string) {
-  const prefix = join(home, 'npm')
-  const path = (process.env.PATH ?? '').split(delimiter).filter(folder => !folder.includes('node_modules'))
-  const setting = (name: string): string => execFileSync('npm', ['config', 'get', name], { encoding: 'utf8' }).trim()
-  const env = {
-    HOME: home,
-    PATH: [join(prefix, 'bin'), ...path].join(delimiter),
-    npm_config_prefix: prefix,
-    npm_config_globalconfig: setting('globalconfig'),
-    npm_config_registry: setting('registry'),
-    // A registry behind a proxy may have a certificate authority of its own.
-    NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS,
-    npm_config_fetch_retries: '0',
-    // npm keeps compiled code in the folder for temporary files.
-    NODE_DISABLE_COMPILE_CACHE: '1',
-  }
-  const options = { cwd: '/', env, uid: USER, gid: USER, timeout: MAX_COMMAND_MS }
-  return {
-    packageFolder: join(prefix, 'lib/node_modules/trellis'),
-    run: async (program: string, ...args: string[]) => (await execute(program, args, options)).stdout,
-  }
-}
-
 /** Files of `USER` wherever every user may write, except below `home`. */
 async function filesOutside(home: string): Promise<string[]> {
   const shared = [...new Set([tmpdir(), '/tmp', '/var/tmp', '/dev/shm', '/run'])].filter(existsSync)
@@ -119,7 +91,7 @@ test('the package installs without a network, runs a testnet and writes below HO
     return skip('needs root on Linux to become another user')
   const home = temporaryFolder('home')
   chownSync(home, USER, USER)
-  const { run, packageFolder } = ordinaryUser(home)
+  const { run, packageFolder } = ordinaryUser(home, MAX_COMMAND_MS)
   const problem = await run('npm', 'ping').then(
     () => undefined,
     (error: Error) => error.message,
