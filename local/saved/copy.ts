@@ -59,7 +59,6 @@ export async function packParts(
   signal: AbortSignal,
 ): Promise<void> {
   const [first, ...others] = await Array.fromAsync(parts, async ({ record, data, staged, height, block }) => ({
-    version: 1 as const,
     testnet: required(testnetsIn(record.testnet as Testnet)[0], 'testnet', record.name),
     file: record.file,
     height,

@@ -17,6 +17,7 @@ import { milliseconds } from '../../api/values/units.ts'
 import { findGenesisFile } from '../../clients/families/specs.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { required } from '../../foundation/required.ts'
+import { dataVersionOf } from '../../runtime/host/data-version.ts'
 import { selectedPorts } from '../../testnet/attached.ts'
 import { withBuild } from '../../testnet/configs/client-arguments.ts'
 import { CHAIN_ID_ANNOTATION } from '../../testnet/configs/genesis.ts'
@@ -38,6 +39,7 @@ import { chooseNetwork } from '../network/choice.ts'
 import { assertKnownVariables, planRelays, RELAYS, relayedTestnet } from '../other-testnets/plan.ts'
 import type { SavedFile } from '../saved/manifest.ts'
 import { continuing, dataDifference, savedIdentities, whyOtherChain } from '../saved/manifest.ts'
+import { nodeConfigText } from '../state/node-config.ts'
 import { assertNotForeign, claimFolder, discardUnused, keepFromNowOn } from '../state/own-folder.ts'
 import { identityOf } from '../state/process-identity.ts'
 import { hasAttachedNodes, type NodeAddress, type TestnetRecord, writeRecord } from '../state/record.ts'
@@ -240,7 +242,7 @@ async function withRollback<T>(folder: string, kept: TestnetRecord | undefined, 
 
 /**
  * Returns the stopped testnet of this name, whose data `up` will use, or undefined if there is none.
- * @throws LocalError if it is running, or if the spec does not fit its data.
+ * @throws NewerFormatError, or LocalError if it is running or if the spec does not fit its data.
  */
 function findResumable(root: string, testnet: Testnet, engine: string | undefined): LocalTestnet | undefined {
   const { name } = testnet.metadata
@@ -255,6 +257,7 @@ function findResumable(root: string, testnet: Testnet, engine: string | undefine
     )
   }
   if (!record) return found
+  for (const node of record.nodes) dataVersionOf(nodeDataFolder(found.folder, node.name))
   const kept = testnetSchema.safeParse(testnetsIn(record.testnet as Testnet)[0]).data
   // The folder of an attached testnet has no chain data, so any attached testnet may reuse it.
   if (kept && isAttached(kept.spec) && isAttached(testnet.spec)) return found
@@ -290,7 +293,6 @@ function recordOf(
   // A node that has joined once stays joined.
   const joined = new Set(kept?.nodes.flatMap(({ name, joins }) => (joins ? [] : [name])))
   return {
-    version: 1,
     name: testnet.metadata.name,
     file,
     testnet,
@@ -340,7 +342,7 @@ function writeConfigs(
     mkdirSync(config.dataDir, { recursive: true, mode: 0o700 })
     const cpu = record.nodes.find(({ name }) => name === config.name)?.limits?.cpu
     const whole = { ...config, adminToken, ...(cpu !== undefined && { cpuLimit: milliCores(cpu) }) }
-    writeFileSync(nodeConfigFile(folder, config.name), JSON.stringify(whole), { mode: 0o600 })
+    writeFileSync(nodeConfigFile(folder, config.name), nodeConfigText(whole), { mode: 0o600 })
   }
   return configs
 }

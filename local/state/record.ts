@@ -146,7 +146,6 @@ export type SocketAddress = TestnetRelay['at']
 const testnetRecordFormat = new StoredFormat({ name: 'testnet state' })
 
 const record = z.object({
-  version: z.int().optional(),
   name: z.string(),
   /** Absolute path of the file it was read from. */
   file: z.string(),

@@ -23,7 +23,7 @@ export interface LocalTestnet {
 
 /**
  * Returns the testnet of this name, or undefined if Trellis has made no folder for one.
- * @throws LocalError if its record cannot be read.
+ * @throws NewerFormatError, or LocalError if its record cannot be read.
  */
 export function findTestnet(root: string, name: string): LocalTestnet | undefined {
   const folder = testnetFolder(root, name)
@@ -39,6 +39,18 @@ export function listTestnets(root: string): LocalTestnet[] {
       return findTestnet(root, name) ?? []
     } catch {
       return []
+    }
+  })
+}
+
+/** Returns the testnets that `listTestnets` leaves out, such as those of a newer release, each with its error. */
+export function unreadableTestnets(root: string): { readonly name: string; readonly error: unknown }[] {
+  return listFolders(root).flatMap(name => {
+    try {
+      findTestnet(root, name)
+      return []
+    } catch (error) {
+      return { name, error }
     }
   })
 }
@@ -70,15 +82,13 @@ export function chooseTestnet(root: string, name: string | undefined): LocalTest
   const all = listTestnets(root)
   const running = all.filter(testnet => testnet.standing === 'running')
   const candidates = running.length > 0 ? running : all
-  const [only, ...others] = candidates
+  // One that cannot be read may be running, and may be the one that the user means.
+  const names = [...candidates, ...unreadableTestnets(root)].map(testnet => testnet.name)
+  const [only] = names
   if (only === undefined)
     throw new LocalError('not-found', 'no testnet runs on this machine', 'start one with `trellis up FILE`')
-  if (others.length === 0) return only
-  throw new LocalError(
-    'ambiguous',
-    `there are ${candidates.length} testnets: ${candidates.map(testnet => testnet.name).join(', ')}`,
-    'give the name of one',
-  )
+  if (names.length === 1) return candidates[0] ?? chooseTestnet(root, only)
+  throw new LocalError('ambiguous', `there are ${names.length} testnets: ${names.join(', ')}`, 'give the name of one')
 }
 
 /** Returns whether the data of a testnet come from a saved file, and Trellis has not checked them yet. */

@@ -10,11 +10,11 @@ import { downAdvice, lossText, upAdvice } from '../../local/advice.ts'
 import { restartNode } from '../../local/restart-node.ts'
 import { planAddresses } from '../../local/start/addresses.ts'
 import { usedHosts } from '../../local/start/provision.ts'
-import { foreignEntries, hasTestnet } from '../../local/state/own-folder.ts'
+import { foreignEntries, hasTestnet, listFolders } from '../../local/state/own-folder.ts'
 import { hasAttachedNodes, pendingJoins } from '../../local/state/record.ts'
 import { ListedRuns } from '../../local/state/runs.ts'
 import { rootOfStateFolders, testnetFolder } from '../../local/state/state-folder.ts'
-import { chooseTestnet, type LocalTestnet, listTestnets } from '../../local/state/testnets.ts'
+import { chooseTestnet, type LocalTestnet, listTestnets, unreadableTestnets } from '../../local/state/testnets.ts'
 import { takeDown } from '../../local/stop/take-down.ts'
 import { askNodes } from '../../local/supervisor/ask-nodes.ts'
 import { groupImage, namesImages } from '../../testnet/containers/images.ts'
@@ -24,6 +24,7 @@ import { localConditions } from '../../testnet/state/convergence.ts'
 import type { Driver } from '../driver.ts'
 import { localDumpSource } from '../dump/local.ts'
 import { UsageError } from '../errors.ts'
+import { describeFailure } from '../failure.ts'
 import { withoutAccess } from '../model/access.ts'
 import { localRow } from '../model/experiment-rows.ts'
 import { type NodeRow, nodeRows } from '../model/node-rows.ts'
@@ -67,8 +68,9 @@ export function localDriver(userEnv: NodeJS.ProcessEnv, ownRoot?: string): Drive
       const testnets = name === undefined ? listTestnets(root) : [chooseTestnet(root, name)]
       const reports = await Promise.all(testnets.map(reportTestnet))
       const none = 'no testnet runs on this machine; start one with `trellis up FILE`'
-      const notes = testnets.length === 0 ? [none] : reports.flatMap(each => each.notes)
-      return { value: reports.map(each => each.value), notes }
+      const unreadable = name === undefined ? unreadableNotes(root) : []
+      const notes = [...reports.flatMap(each => each.notes), ...unreadable]
+      return { value: reports.map(each => each.value), notes: testnets.length + notes.length === 0 ? [none] : notes }
     },
     nodes: async name => await listNodes(chooseTestnet(root, name)),
     access: async name => {
@@ -132,8 +134,11 @@ export async function previewHere(testnet: Testnet, env: NodeJS.ProcessEnv): Pro
 /** Returns the name of a testnet, if all testnets on this machine come from the same file. */
 function nameOfOnlyFile(root: string): string | undefined {
   const all = listTestnets(root)
-  return all[0] && startedWith(root, all[0]).length === all.length ? all[0].name : undefined
+  return all[0] && startedWith(root, all[0]).length === listFolders(root).length ? all[0].name : undefined
 }
+
+const unreadableNotes = (root: string): string[] =>
+  unreadableTestnets(root).flatMap(({ error }) => describeFailure(error).problems)
 
 function assertAbleHere(need: Ability, { record }: LocalTestnet): void {
   const testnet = record?.testnet as Testnet | undefined

@@ -23,7 +23,6 @@ export async function makeTestnet(root: string, name: string, nodes: readonly st
   const addresses = await planAddresses(nodes, `${root}/${name}`, new Set())
   const now = Date.now()
   const record: TestnetRecord = {
-    version: 1,
     name,
     file: 'test.yaml',
     testnet: {},
