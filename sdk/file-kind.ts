@@ -29,11 +29,16 @@ export function kindOfFile(file: string): FileKind | undefined {
 export function kindOfBytes(head: Uint8Array): FileKind | undefined {
   const outer = kindOfHead(head)
   if (outer?.id !== 'gzip') return outer
+  const inner = kindOfHead(unpackedHead(head))
+  return inner && ['saved', 'record', 'journal', 'archive'].includes(inner.id) ? inner : outer
+}
+
+/** Returns the first bytes of what a gzip file contains. Any other bytes are returned as they are. */
+export function unpackedHead(head: Uint8Array): Uint8Array {
   try {
-    const inner = kindOfHead(gunzipSync(head.subarray(0, PACKED_HEAD_BYTES), { finishFlush: constants.Z_SYNC_FLUSH }))
-    return inner && ['saved', 'record', 'journal', 'archive'].includes(inner.id) ? inner : outer
+    return gunzipSync(head.subarray(0, PACKED_HEAD_BYTES), { finishFlush: constants.Z_SYNC_FLUSH })
   } catch {
-    return outer
+    return head
   }
 }
 

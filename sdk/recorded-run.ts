@@ -1,32 +1,45 @@
 // Reads and writes files with the record of a run. It works in pieces, because such a file may exceed the maximum
 // length of a JavaScript string.
 
-import { closeSync, openSync, readSync, writeFileSync } from 'node:fs'
-import { join, parse } from 'node:path'
-import { StringDecoder } from 'node:string_decoder'
+import { closeSync, openSync, readSync } from 'node:fs'
+import { gunzipSync } from 'node:zlib'
+import { HEAD_BYTES, kindOfHead } from '../api/parsing/file-kind.ts'
 import { faultTypeOf } from '../chaos/faults/table.ts'
 import { isJournal, JournalReader } from '../chaos/journal/lines.ts'
-import type { RunRecord } from '../chaos/journal/record.ts'
+import { MAX_RUN_BYTES, type RunRecord } from '../chaos/journal/record.ts'
 import { parseRunRecord } from '../chaos/journal/record-file.ts'
 import { recordTexts } from '../chaos/journal/record-pieces.ts'
 import { runJson } from '../chaos/report/formats/json.ts'
 import { NewerFormatError } from '../foundation/stored-format.ts'
 import { UsageError } from './errors.ts'
+import { unpackedHead, wrongKindError } from './file-kind.ts'
 
 const PIECE_BYTES = 4 * 1_024 ** 2
+/** A gzip file may give as many bytes as the longest journal has. */
+const MAX_UNPACKED_BYTES = 4 * MAX_RUN_BYTES
+const WANTED = 'the record of a run'
+const FIX = 'name the journal of a run, or a file that `trellis chaos run --record` wrote'
 
-/** Returns the recorded run in a file. @throws UsageError */
-export const readRun = (file: string): RunRecord => parseRun(readPieces(file), file)
-
-/** Writes what `readRun` reads back. @throws the system's error */
-export function writeRun(file: string, record: RunRecord): void {
-  const opened = openSync(file, 'w')
+/** Returns the recorded run in a file or a pipe, which may be compressed with gzip. @throws UsageError */
+export function readRun(file: string): RunRecord {
+  using raw = readPieces(file)
+  const first = raw.next().value ?? Buffer.alloc(0)
+  const isPacked = kindOfHead(first.subarray(0, 2))?.id === 'gzip'
+  const head = isPacked ? unpackedHead(first) : first
+  if (head.length === 0) throw new UsageError(`${file} is empty`, FIX, 'invalid-input')
   try {
-    for (const text of recordTexts(record, runJson)) writeFileSync(opened, text)
-  } finally {
-    closeSync(opened)
+    if (!/^\s*\{/.test(new TextDecoder().decode(head.subarray(0, HEAD_BYTES))))
+      throw new UsageError(`${file} is not ${WANTED}`, FIX, 'invalid-input')
+    const bytes = isPacked ? inPieces(unpack(file, Buffer.concat([first, ...raw]))) : withFirst(first, raw)
+    return parseRun(decode(bytes), file)
+  } catch (error) {
+    const kind = kindOfHead(head)
+    throw kind && kind.id !== 'record' && kind.id !== 'journal' ? wrongKindError(file, kind, WANTED) : error
   }
 }
+
+/** Returns the texts of a file that `readRun` reads back. */
+export const textsOfRun = (record: RunRecord): Iterable<string> => recordTexts(record, runJson)
 
 /** Parses the pieces of a journal or of an exported record. `source` is for messages only. @throws UsageError */
 export function parseRun(pieces: Iterable<string>, source: string): RunRecord {
@@ -44,8 +57,7 @@ export function parseRun(pieces: Iterable<string>, source: string): RunRecord {
     return record
   } catch (error) {
     if (error instanceof UsageError || error instanceof NewerFormatError) throw error
-    const fix = 'name the journal of a run, or a file that `trellis chaos run --record` wrote'
-    throw new UsageError(`${source}: ${(error as Error).message}`, fix, 'invalid-input')
+    throw new UsageError(`${source}: ${(error as Error).message}`, FIX, 'invalid-input')
   }
 }
 
@@ -56,14 +68,43 @@ export function secondsOf(phases: readonly { readonly at: number }[]): number {
   return first && last ? (last.at - first.at) / 1_000 : 0
 }
 
-function* readPieces(file: string): Generator<string> {
+function unpack(file: string, packed: Buffer): Buffer {
+  try {
+    return gunzipSync(packed, { chunkSize: PIECE_BYTES, maxOutputLength: MAX_UNPACKED_BYTES })
+  } catch (error) {
+    throw new UsageError(`${file} cannot be unpacked: ${(error as Error).message}`, 'copy it again', 'invalid-input')
+  }
+}
+
+function* inPieces(bytes: Buffer): Generator<Buffer> {
+  for (let from = 0; from < bytes.length; from += PIECE_BYTES) yield bytes.subarray(from, from + PIECE_BYTES)
+}
+
+function* withFirst(first: Buffer, rest: Iterable<Buffer>): Generator<Buffer> {
+  yield first
+  yield* rest
+}
+
+function* decode(pieces: Iterable<Buffer>): Generator<string> {
+  const decoder = new TextDecoder()
+  for (const piece of pieces) yield decoder.decode(piece, { stream: true })
+}
+
+/** Yields the bytes of a file. All pieces but the last are full, also if a pipe gives only a few bytes at a time. */
+function* readPieces(file: string): Generator<Buffer, undefined> {
   let opened: number | undefined
   try {
     opened = openSync(file, 'r')
-    const piece = Buffer.allocUnsafe(PIECE_BYTES)
-    const decoder = new StringDecoder()
-    for (let bytes = readSync(opened, piece); bytes > 0; bytes = readSync(opened, piece))
-      yield decoder.write(piece.subarray(0, bytes))
+    for (let hasMore = true; hasMore;) {
+      const piece = Buffer.allocUnsafe(PIECE_BYTES)
+      let length = 0
+      while (hasMore && length < PIECE_BYTES) {
+        const bytes = readSync(opened, piece, { offset: length })
+        hasMore = bytes > 0
+        length += bytes
+      }
+      yield piece.subarray(0, length)
+    }
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
     if (code === 'ENOENT')
@@ -76,10 +117,4 @@ function* readPieces(file: string): Generator<string> {
   } finally {
     if (opened !== undefined) closeSync(opened)
   }
-}
-
-/** Returns the file of one of several runs: `run.json` of the third run is `run-3.json`. */
-export function numberedFile(file: string, number: number): string {
-  const { dir, name, ext } = parse(file)
-  return join(dir, `${name}-${number}${ext}`)
 }

@@ -47,7 +47,7 @@ test('a pass leaves a folder without logs, and gets them when a later check fail
   const { folder, verdict, revise } = await conclude({})
   expect(verdict.result).toBe('passed')
   const files = ['experiment.yaml', 'report.html', 'run.json', 'testnet.yaml', 'verdict.json', 'verdict.txt']
-  expect(readdirSync(folder!).sort()).toEqual(files)
+  expect(readdirSync(folder!).sort()).toEqual(['.trellis-files.json', ...files])
   expect(await revise({ ...verdict, result: 'failed' })).toMatchObject({ folder })
   expect(readRunFolder(folder!)).toMatchObject({ verdict: { result: 'failed' }, record: healthyRun(), logs })
   expect(readFileSync(join(folder!, 'logs/b.log'), 'utf8')).toBe('1970-01-01T00:00:01.000Z client lost a\n')

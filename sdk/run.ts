@@ -9,7 +9,8 @@ import { PreflightFailed } from '../chaos/runner/phases/preflight.ts'
 import { judge } from '../chaos/verdict/judge.ts'
 import type { Recording, RunDriver, RunOrigin, RunRequest, StepListener } from './driver.ts'
 import { UsageError } from './errors.ts'
-import { secondsOf, writeRun } from './recorded-run.ts'
+import { writeOutput } from './output-file.ts'
+import { secondsOf, textsOfRun } from './recorded-run.ts'
 import { EvidenceKeeper, type KeptEvidence } from './run-folder/keeper.ts'
 
 export interface RunResult extends KeptEvidence, Pick<Recording, 'whyNoRecord'> {
@@ -112,9 +113,9 @@ export function judgeRecording(recording: Recording, progress: StepListener): Ru
 /** Writes the file of `--record`. An error is only printed, so that the verdict is shown even if the disk is full. */
 export function storeRecord(record: RunRecord, file: string, progress: StepListener): void {
   try {
-    writeRun(file, record)
+    writeOutput({ option: '--record', kind: 'record', file }, textsOfRun(record))
   } catch (error) {
-    progress.line(`the record cannot be written to ${file}: ${(error as Error).message}`)
+    progress.line(`the record cannot be written: ${(error as Error).message}`)
   }
 }
 

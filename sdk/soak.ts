@@ -16,7 +16,8 @@ import type { RunDriver, RunRequest, StepListener } from './driver.ts'
 import { UsageError } from './errors.ts'
 import { run } from './run.ts'
 import { runFiles } from './run-folder/files.ts'
-import { pruneRunFolders } from './run-folder/store.ts'
+import { pruneRunFolders } from './run-folder/prune.ts'
+import { warn } from './warn.ts'
 
 /** Only the folders of the latest rounds are kept. A failed round is always among them, because it is the last. */
 const KEPT_ROUNDS = { ofEachResult: 3, bytes: 256 * 1024 ** 2 }
@@ -42,6 +43,16 @@ export async function runSoak(
   if (request.script) throw new UsageError('a soak test chooses its own faults, so it takes no script', 'remove `soak`')
   const subject = { experiment: request.experiment, testnet: request.testnet, world: world.world }
   let state = beginSoak(subject, Date.now())
+  let hasPruned = false
+  // Nearly every round deletes the folder of an older one, so this is said only once.
+  const onPruned = (): void => {
+    if (!hasPruned)
+      warn(
+        progress,
+        `from now on, older rounds are deleted: the latest ${KEPT_ROUNDS.ofEachResult} of each result stay`,
+      )
+    hasPruned = true
+  }
   for (let roundsAfterEnd = 0; goesOn(state, Date.now(), roundsAfterEnd);) {
     const folder = await world.keep(judgeSoak(state, Date.now(), true))
     if (Date.now() >= state.startedAt + state.plannedMs) roundsAfterEnd++
@@ -50,7 +61,7 @@ export async function runSoak(
     try {
       signal.throwIfAborted()
       if (folder === undefined) throw new Error('the folder of the soak cannot be written')
-      state = await runRound({ world, request, folder, progress, signal }, round, state)
+      state = await runRound({ world, request, folder, progress, signal, onPruned }, round, state)
     } catch (error) {
       // Only a round's preflight shows whether the nodes' machines allow its fault. If not, later rounds skip it.
       const skipped = error instanceof PreflightFailed && round.fault && { [round.fault]: error.message }
@@ -70,6 +81,7 @@ interface SoakContext {
   readonly folder: string
   readonly progress: StepListener
   readonly signal: AbortSignal
+  readonly onPruned: () => void
 }
 
 /** Carries out one round, deletes the folders of older ones, and returns the state with the round's result. */
@@ -79,7 +91,15 @@ async function runRound(context: SoakContext, planned: PlannedRound, state: Soak
   const number = countRounds(state) + 1
   const runsFolder = join(folder, runFiles.rounds)
   const onProgress = (now: RunProgress): void => request.onProgress?.({ ...now, notes: [] })
-  const shared = { testnet, ownWorkload, keepsLogs, endsTestnet, onProgress, ...(force && { force }) }
+  const shared = {
+    testnet,
+    ownWorkload,
+    keepsLogs,
+    endsTestnet,
+    onProgress,
+    keepsOlderRuns: true,
+    ...(force && { force }),
+  }
   const ofRound = { ...shared, experiment: planned.experiment, previous: state.previous }
   const {
     record,
@@ -87,7 +107,7 @@ async function runRound(context: SoakContext, planned: PlannedRound, state: Soak
     folder: roundFolder,
   } = await run({ runsFolder, record: world.record }, ofRound, progress, signal)
   if (!record) throw new Error(verdict.reason)
-  if (roundFolder) pruneRunFolders(runsFolder, roundFolder, Date.now(), KEPT_ROUNDS)
+  if (roundFolder && pruneRunFolders(runsFolder, roundFolder, Date.now(), KEPT_ROUNDS)) context.onPruned()
   const time = `${age(Date.now() - state.startedAt)} of ${age(state.plannedMs)}`
   progress.line(`round ${number}, after ${time}: ${resultWords[verdict.result]}: ${verdict.reason}`)
   return afterRound(state, { number, verdict, folder: roundFolder && relative(folder, roundFolder) }, historyOf(record))

@@ -5,7 +5,7 @@ import type { Command } from 'commander'
 import { exitCodes } from '../../api/results/verdict.ts'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import type { RunProgress } from '../../chaos/progress/progress.ts'
-import { tryFile } from '../../sdk/check/file.ts'
+import { recordFilesOf, tryFile } from '../../sdk/check/file.ts'
 import { TRY_KERNEL_COMMAND, tryKernel } from '../../sdk/check/kernel.ts'
 import { localRows } from '../../sdk/check/local.ts'
 import { type CheckRow, isFit } from '../../sdk/check/row.ts'
@@ -66,9 +66,9 @@ async function checkPlace(options: CheckOptions, terminal: Terminal, setExit: Se
 async function checkFile(file: string, options: CheckOptions, terminal: Terminal, setExit: SetExit): Promise<void> {
   if (options.context || options.namespace || options.kubeconfig)
     throw new UsageError('a testnet is checked only on this machine', 'leave out the file or the cluster')
-  checkReports(options)
   const written = await resolveSelections(readTestnet(file, undefined), file, terminal.env)
   const forms = checkedForms(written, options.allNodes === true)
+  checkReports(options, [file], recordFilesOf({ testnet: written, forms, recordFile: options.record }))
   const driver = localDriver(terminal.env)
   const progress = stderrProgress(terminal.live)
   const started = forms.flatMap(form => placements(form)).length

@@ -1,10 +1,10 @@
 // Defines `trellis dump`, which writes everything that is known about a testnet into one folder, without secrets.
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { Command } from 'commander'
 import { writeDump } from '../../sdk/dump/dump.ts'
 import { UsageError } from '../../sdk/errors.ts'
-import { assertWritable } from '../../sdk/output-file.ts'
+import { createOutputFolder } from '../../sdk/output-file.ts'
 import type { Terminal } from '../terminal.ts'
 import { addPlaceOptions, callDriver, type PlaceOptions } from './place.ts'
 import { version } from './version.ts'
@@ -33,10 +33,7 @@ async function dump(name: string | undefined, options: DumpOptions, terminal: Te
   const { folder, missing } = await callDriver(options, terminal, async (driver, onProgress, stop) => {
     const source = await driver.dump(name, stop)
     const folder = resolve(options.output ?? `${source.name}-dump-${at.slice(0, 19).replaceAll(/[-:]/g, '')}Z`)
-    if (existsSync(folder))
-      throw new UsageError(`${folder} already exists`, 'name another folder with -o, or remove it')
-    assertWritable(folder)
-    mkdirSync(folder, { mode: 0o700 })
+    createOutputFolder('-o', folder)
     onProgress(`reading ${source.name}`)
     const missing = await writeDump(driver, source, folder, stop)
     const readme = [

@@ -14,12 +14,11 @@ import type { StepListener } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import type { SearchSettings } from '../../sdk/library/protocol.ts'
-import { writeReport } from '../../sdk/output-file.ts'
 import { type ExitCode, exitCode, type SetExit } from '../exit-codes.ts'
 import { encodeOutput, outputOption } from '../output.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
-import { checkReports, lineOptionsFor, type ReportOptions } from './chaos/reports.ts'
+import { checkReports, lineOptionsFor, type ReportOptions, writeReport } from './chaos/reports.ts'
 import { numberFrom } from './numbers.ts'
 import { addPlaceOptions, clusterOf, type PlaceOptions } from './place.ts'
 
@@ -61,7 +60,10 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
           'to search without your terminal, run `explore --context` in a Job, as examples/search-job.yml does',
         )
       const { explore } = await import('../../sdk/explore/explore.ts')
-      await runShown('explore', (...rest) => explore(file, ...rest), flags)
+      await runShown('explore', (...rest) => explore(file, ...rest), flags, [
+        file,
+        typeof flags.limits === 'string' ? flags.limits : undefined,
+      ])
     },
   )
   const shrink = program
@@ -72,16 +74,21 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
   addSearchOptions(shrink, '30m', 'shrunk').action(
     async (file: string, { on, ...flags }: SearchFlags & { on: string }) => {
       const { shrinkExperiment } = await import('../../sdk/explore/shrink-experiment.ts')
-      await runShown('shrink', (...rest) => shrinkExperiment(file, on, ...rest), flags)
+      await runShown('shrink', (...rest) => shrinkExperiment(file, on, ...rest), flags, [file, on])
     },
   )
 
   /** Runs the search while it shows the progress. It then prints the report and sets the exit code. */
-  async function runShown(verb: string, search: Search, flags: SearchFlags): Promise<void> {
-    const { output, reportJson, junit, context, namespace, kubeconfig, ...settings } = flags
+  async function runShown(
+    verb: string,
+    search: Search,
+    flags: SearchFlags,
+    inputs: (string | undefined)[],
+  ): Promise<void> {
+    const { output, reportJson: _reportJson, junit: _junit, context, namespace, kubeconfig, ...settings } = flags
     if (flags.simulated && (context ?? namespace ?? kubeconfig))
       throw new UsageError('--simulated works only on this machine', 'leave out --context')
-    checkReports(flags)
+    checkReports(flags, [...inputs, flags.from])
     const cluster = await clusterOf(flags, terminal)
     cluster?.close()
     const choice = cluster && { context: context === true ? undefined : context, namespace, kubeconfig }
@@ -96,8 +103,8 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
         interrupts.stop,
       )
       progress.clear()
-      if (reportJson) writeReport(reportJson, verdictJson(report))
-      if (junit) writeReport(junit, searchJunit(report))
+      writeReport('reportJson', flags, () => verdictJson(report))
+      writeReport('junit', flags, () => searchJunit(report))
       terminal.out(
         output === 'json' || output === 'yaml'
           ? encodeOutput(report, output)

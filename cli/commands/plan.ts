@@ -62,7 +62,7 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
         )
         return terminal.out(texts.join(format === 'json' ? '\n' : '\n---\n'))
       }
-      checkReports(options)
+      checkReports(options, [experimentPath(file), options.on])
       const experiments = documents.filter(({ kind }) => kind === 'ChaosExperiment')
       if (experiments.length === documents.length || (experiments.length > 0 && options.on !== undefined))
         return experimentPlan(file, documents, options, terminal, setExit)

@@ -4,8 +4,23 @@
 import { worst } from '../../api/results/verdict.ts'
 import { bridgesOf } from '../../api/testnet/several-testnets.ts'
 import type { RunDriver, StepListener } from '../driver.ts'
-import { numberedFile } from '../recorded-run.ts'
+import { numberedFile } from '../output-file.ts'
 import { type CheckRequest, type TestnetCheck, tryBridges, tryTestnet } from './testnet.ts'
+
+interface FileCheckRequest extends CheckRequest {
+  readonly forms: readonly CheckRequest['testnet'][]
+}
+
+/** Returns the file for the record of each trial. Those of several trials are numbered. */
+export function recordFilesOf({
+  testnet,
+  forms,
+  recordFile,
+}: Pick<FileCheckRequest, 'testnet' | 'forms' | 'recordFile'>): string[] {
+  if (recordFile === undefined) return []
+  const trials = forms.length + Number(bridgesOf(testnet).length > 0)
+  return Array.from({ length: trials }, (_, index) => (trials > 1 ? numberedFile(recordFile, index + 1) : recordFile))
+}
 
 /**
  * Checks the `forms`, which are the testnets that `checkedForms` has derived from the file. It stops at a chain that
@@ -14,14 +29,14 @@ import { type CheckRequest, type TestnetCheck, tryBridges, tryTestnet } from './
  */
 export async function tryFile(
   driver: RunDriver,
-  { forms, ...request }: CheckRequest & { readonly forms: readonly CheckRequest['testnet'][] },
+  { forms, ...request }: FileCheckRequest,
   progress: StepListener,
   signal: AbortSignal,
 ): Promise<TestnetCheck> {
   const hasSeveral = forms.length > 1
   const checks: TestnetCheck[] = []
-  const nextRecordFile = () =>
-    request.recordFile && hasSeveral ? numberedFile(request.recordFile, checks.length + 1) : request.recordFile
+  const recordFiles = recordFilesOf({ ...request, forms })
+  const nextRecordFile = () => recordFiles[checks.length]
   for (const testnet of forms) {
     const checked = await tryTestnet(driver, { ...request, testnet, recordFile: nextRecordFile() }, progress, signal)
     const prefix = hasSeveral ? `${testnet.metadata.name}/` : ''

@@ -1,7 +1,7 @@
 // Manages the folder of a search. It holds the state from which the search can resume, and a subfolder for each
 // failure.
 import { hash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { newSearch, type SearchState } from '../../chaos/explore/state.ts'
 import { findOf, type PlaceOfFailure } from '../../chaos/explore/summary.ts'
@@ -10,8 +10,10 @@ import { testnetFor } from '../../chaos/faults/testnet-for.ts'
 import { findSummary } from '../../chaos/report/terminal/search-text.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
 import { UsageError } from '../errors.ts'
+import { checkOutputs, replaceFile } from '../output-file.ts'
 import { PROGRAM } from '../program-names.ts'
 import { dropSpareFailureData, keepFailureData, releaseFailureData } from '../run-folder/failure-data.ts'
+import { referToFailureData } from '../run-folder/failure-notes.ts'
 import { runFiles, writeCoverage, writeEvidence, writeRecording } from '../run-folder/files.ts'
 import { type Origins, withPaths, wordFrom } from '../run-folder/paths.ts'
 import { numberedSecrets, RunSecrets, secretSeedOf } from '../run-folder/secrets.ts'
@@ -19,6 +21,9 @@ import { shellLine } from '../shell-line.ts'
 import type { CommonSettings } from './settings.ts'
 
 const SEARCH_STATE_FILE = 'search.json'
+const SUMMARY_FILE = 'summary.md'
+/** The folder of a find has the run in which it was found in this subfolder. */
+export const ORIGINAL_FOLDER = 'original'
 const STATE_VERSION = 7
 
 /** Matches the names that a search gives to its files and folders. */
@@ -85,6 +90,7 @@ export class SearchFolder {
         otherFolderFix,
       )
     }
+    checkOutputs([{ option: 'the search', kind: 'coverage', file: join(this.#path, runFiles.coverage) }])
     const { state, subject } = this.#secrets.restore(stored)
     if (!this.#settings.resume) {
       if (failuresIn(state).length === 0) return newSearch(seed)
@@ -115,11 +121,10 @@ export class SearchFolder {
   save(state: SearchState): void {
     const inside: PlaceOfFailure = folder => ({ folder, command: this.#commandIn('.') })
     for (const find of state.finds)
-      this.#write(join(find.name, 'summary.md'), findSummary(findOf(find, state.finds, inside)))
+      this.#write(join(find.name, SUMMARY_FILE), findSummary(findOf(find, state.finds, inside)))
     const hidden = this.#secrets.hide({ subject: this.#subject, state })
     const stored: StoredSearch = { version: STATE_VERSION, checksum: hashOf(hidden.state), ...hidden }
-    this.#write(`${SEARCH_STATE_FILE}.new`, JSON.stringify(stored))
-    renameSync(join(this.#path, `${SEARCH_STATE_FILE}.new`), join(this.#path, SEARCH_STATE_FILE))
+    this.#write(SEARCH_STATE_FILE, JSON.stringify(stored))
     const names = failuresIn(state)
     for (const name of this.#names) if (!names.includes(name)) this.#removeFolder(name)
     this.#names = names
@@ -155,6 +160,7 @@ export class SearchFolder {
     const documents = this.#settings.cluster ? safe : withPaths(safe, this.#origins, path => wordFrom(here, path))
     for (const file of Object.values(runFiles)) this.#remove(join(name, file))
     writeRecording(here, documents, run)
+    if (dataFile) referToFailureData(here, dataFile)
     writeEvidence(here, run)
     this.#withoutLogs.set(name, run)
     // Meanwhile a smaller form may have replaced this run, or the run may have turned out to repeat an earlier find.
@@ -198,12 +204,17 @@ export class SearchFolder {
   #write(name: string, text: string): void {
     const file = join(this.#path, name)
     mkdirSync(dirname(file), { recursive: true })
-    writeFileSync(file, text)
+    replaceFile(file, [text])
   }
 
+  /** Removes the files that the search has written. The folder stays if the user has added others. */
   #removeFolder(name: string): void {
-    for (const folder of this.#dataOfFolders.keys()) if (`${folder}/`.startsWith(`${name}/`)) this.#releaseData(folder)
-    this.#remove(name)
+    for (const folder of [join(name, ORIGINAL_FOLDER), name]) {
+      this.#releaseData(folder)
+      for (const file of [...Object.values(runFiles), SUMMARY_FILE]) this.#remove(join(folder, file))
+      const path = join(this.#path, folder)
+      if (existsSync(path) && readdirSync(path).length === 0) rmdirSync(path)
+    }
   }
 
   /**

@@ -27,8 +27,9 @@ import { openSavedIfNamed } from '../local/saved.ts'
 import { openDriver } from '../open-driver.ts'
 import type { Origins } from '../run-folder/paths.ts'
 import { Scheduler, whyOnlyOneCopy } from '../scheduling/scheduler.ts'
+import { warn } from '../warn.ts'
 import { expandWritten, planCandidate } from './check.ts'
-import { SearchFolder, type SearchSubject } from './folder.ts'
+import { ORIGINAL_FOLDER, SearchFolder, type SearchSubject } from './folder.ts'
 import { progressText } from './progress-text.ts'
 import type { CommonSettings } from './settings.ts'
 import { cancelledRun, realTrials, simulatedTrials, type TrialState } from './trials.ts'
@@ -101,7 +102,7 @@ async function searchInFolder(
 ): Promise<SearchReport> {
   const { settings, origins, limitMs } = request
   const check = await withSavedChain(request, progress)
-  const trials = settings.simulated ? simulatedTrials() : realTrials(settings, origins)
+  const trials = settings.simulated ? simulatedTrials() : realTrials(settings, origins, text => warn(progress, text))
   const folder = new SearchFolder(settings.out, request.subject, settings, origins)
   const state = folder.open(request.seed)
   const isExclusive = whyOnlyOneCopy(request.testnet, Boolean(settings.cluster)) !== undefined
@@ -227,7 +228,7 @@ async function searchInFolder(
           if (!isOriginal && sent > 0)
             progress.line(`shrunk ${join(settings.out, find.name)} to ${plural(sent, 'transaction')}`)
           if (!isOriginal) return
-          folder.saveRun(join(find.name, 'original'), failed)
+          folder.saveRun(join(find.name, ORIGINAL_FOLDER), failed)
           progress.line(
             truncated(
               `${find.parent ? 'related:' : 'found'} ${join(settings.out, find.name)}: ${find.verdict.reason}`,

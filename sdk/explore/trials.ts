@@ -105,7 +105,11 @@ export function endsSearch(
 /**
  * Runs trials on real nodes. Each has its own host process, which removes the testnet even if this process is killed.
  */
-export function realTrials({ cluster, from }: CommonSettings, origins: Origins): Trials {
+export function realTrials(
+  { cluster, from }: CommonSettings,
+  origins: Origins,
+  onWarning: (text: string) => void,
+): Trials {
   const reached = { hasStarted: false, hasBeenSteady: false }
   return {
     async run({ candidate }, signal, { endsBy, hasCoverage, onState }) {
@@ -114,7 +118,7 @@ export function realTrials({ cluster, from }: CommonSettings, origins: Origins):
         ? candidate
         : withPaths(candidate, origins, path => wordFrom('', path))
       const testnet = testnetFor(hasCoverage ? withCoverage(drawn) : drawn, [experiment])
-      const host = new HostProcess()
+      const host = new HostProcess(onWarning)
       let asking: NodeJS.Timeout | undefined
       try {
         const request = cluster

@@ -31,13 +31,15 @@ import type { NodeHandle } from '../library/types.ts'
 import { openSavedIfNamed } from '../local/saved.ts'
 import { resolveWritten } from '../local/selections.ts'
 import { openDriver } from '../open-driver.ts'
-import { parseRun, readRun, secondsOf } from '../recorded-run.ts'
+import { checkOutputs, createFolderOf, writeOutput } from '../output-file.ts'
+import { parseRun, readRun, secondsOf, textsOfRun } from '../recorded-run.ts'
 import { assertAble, assertFreeNames } from '../refusals.ts'
 import { type EndedRun, run, worseOf } from '../run.ts'
 import { readRunLogs, readRunScene, runFiles, shownScene } from '../run-folder/files.ts'
 import type { KeptEvidence } from '../run-folder/keeper.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
 import { withRandomSuffix } from '../testnet-copies.ts'
+import type { WarningListener } from '../warn.ts'
 import { FunctionWorkload } from './function-workload.ts'
 import { checkArguments, hostSettingsSchema, readHostInput, readSingleRun } from './inputs.ts'
 import { ScriptedRun, type SingleRun } from './scripted-run.ts'
@@ -72,6 +74,12 @@ export class LibraryHost implements Handlers {
   readonly #ended = new RecentMap<string, EndedRun>(MAX_ENDED_RUNS)
   readonly #workloads = new Map<number | undefined, FunctionWorkload>()
   readonly #running = new Set<AbortController>()
+  /** The library prints nothing, so this passes on only warnings. */
+  readonly #progress: WarningListener
+
+  constructor(warn: (text: string) => void) {
+    this.#progress = { ...silent, warn }
+  }
 
   async start({ testnet: input, options }: Request<'start'>, signal: AbortSignal): Promise<TestnetLayout> {
     this.#settings = checkArguments('options', hostSettingsSchema, options)
@@ -152,7 +160,8 @@ export class LibraryHost implements Handlers {
 
   async run({ experiment: input, workload }: Request<'run'>, signal: AbortSignal): Promise<JudgedRun> {
     const request = readSingleRun(input, this.#writtenName)
-    return this.#toJudgedRun(await this.#run(request, signal, workload), signal, request.experiment)
+    const judged = this.#toJudgedRun(await this.#run(request, signal, workload), signal, request.experiment)
+    return { ...judged, ...(typeof input === 'string' && { input }) }
   }
 
   async exchange({ workload, ...news }: Request<'exchange'>): Promise<ReturnType<HostCalls['exchange']>> {
@@ -210,7 +219,8 @@ export class LibraryHost implements Handlers {
         : parseRun(recordTexts(input as RunRecord, JSON.stringify), 'the object')
     const verdict = worseOf(judge(record, own), earlier, silent)
     const ended = folder === undefined ? undefined : this.#ended.get(folder)
-    return this.#toJudgedRun((await ended?.revise(verdict)) ?? { record, verdict, folder }, signal)
+    const judged = this.#toJudgedRun((await ended?.revise(verdict)) ?? { record, verdict, folder }, signal)
+    return { ...judged, ...(typeof input === 'string' && { input }) }
   }
 
   async reports({ record, verdict, folder }: Request<'reports'>): Promise<ReturnType<HostCalls['reports']>> {
@@ -222,14 +232,21 @@ export class LibraryHost implements Handlers {
     }
   }
 
+  async writeOutputs({ outputs, record, input }: Request<'writeOutputs'>): Promise<void> {
+    const named = outputs.map(output => ({ ...output, option: `\`${output.kind}\`` }))
+    for (const { file } of named) createFolderOf(file)
+    checkOutputs(named, [input])
+    for (const output of named) writeOutput(output, output.text ?? textsOfRun(required(record, 'the record')))
+  }
+
   async explore({ testnet, options }: Request<'explore'>, signal: AbortSignal): Promise<SearchReport> {
     const { explore } = await import('../explore/explore.ts')
-    return await explore(testnet, options, silent, signal)
+    return await explore(testnet, options, this.#progress, signal)
   }
 
   async shrink({ experiment, testnet, options }: Request<'shrink'>, signal: AbortSignal): Promise<SearchReport> {
     const { shrinkExperiment } = await import('../explore/shrink-experiment.ts')
-    return await shrinkExperiment(experiment, testnet, options, silent, signal)
+    return await shrinkExperiment(experiment, testnet, options, this.#progress, signal)
   }
 
   async save({ path }: Request<'save'>, signal: AbortSignal): Promise<ReturnType<HostCalls['save']>> {
@@ -295,7 +312,7 @@ export class LibraryHost implements Handlers {
       const runner = required(this.#runner, 'the driver of the testnet')
       const runs = await runner.plan({ document: parsed, file, on: simulated ? this.#testnet : this.#name }, either)
       const planned = required(runs[0], 'the planned run')
-      const result = await run(runner, { ...planned, ...more, written, seed, ownWorkload }, silent, either)
+      const result = await run(runner, { ...planned, ...more, written, seed, ownWorkload }, this.#progress, either)
       if (result.folder) this.#ended.set(result.folder, result)
       // Without a record the user's checks cannot run, so only a failed verdict is valid.
       if (result.record || (result.verdict.result === 'failed' && !more.script)) return result

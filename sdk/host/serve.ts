@@ -6,13 +6,13 @@ import { InterruptedError } from '../errors.ts'
 import { describeFailure } from '../failure.ts'
 import { removeLeftovers } from '../leftovers.ts'
 import { TrellisError } from '../library/error.ts'
-import type { HostRpc } from '../library/protocol.ts'
+import type { HostRpc, LibraryRpc } from '../library/protocol.ts'
 import { recordChannel } from '../library/record-channel.ts'
 import { LibraryHost } from './host.ts'
 
 /** Serves calls until the parent disconnects. It then aborts the open calls, stops the testnet and exits. */
 export function serveParent(): void {
-  const host = new LibraryHost()
+  const host = new LibraryHost(text => library.notify('warn', text))
   // The library prints nothing, so only the next command warns of a leftover that stays.
   const cleanedUp = removeLeftovers()
   const calls = new Map<number, { readonly abort: AbortController; readonly done: Promise<unknown> }>()
@@ -36,7 +36,8 @@ export function serveParent(): void {
     },
     abort: id => calls.get(id)?.abort.abort(reason),
   }
-  void connectRpc(recordChannel(process), served).closed.then(exit)
+  const library = connectRpc<LibraryRpc>(recordChannel(process), served)
+  void library.closed.then(exit)
   process.stderr.on('error', () => {})
   // `trellis chaos abort` sends SIGTERM to the process that runs the experiment.
   process.on('SIGTERM', () => host.abortExperiments() || exit())

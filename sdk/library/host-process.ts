@@ -6,7 +6,7 @@ import type { Socket } from 'node:net'
 import { join } from 'node:path'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import { TrellisError } from './error.ts'
-import type { HostCalls, HostRpc } from './protocol.ts'
+import type { HostCalls, HostRpc, LibraryRpc } from './protocol.ts'
 import { recordChannel } from './record-channel.ts'
 
 /** If the host crashes, the error shows this much of the end of its stderr. */
@@ -22,7 +22,8 @@ export class HostProcess {
   #stderr = ''
   #closing: Promise<void> | undefined
 
-  constructor() {
+  /** By default, a warning of the host becomes a warning of this process. */
+  constructor(warn: LibraryRpc['warn'] = text => process.emitWarning(text, 'TrellisWarning')) {
     refuseOldNode()
     // The test runner's loaders and coverage settings must not reach the nodes.
     const env = { ...process.env, NODE_OPTIONS: '', NODE_V8_COVERAGE: '' }
@@ -43,7 +44,9 @@ export class HostProcess {
       this.#child.on('error', error => resolve(this.#endError(`cannot run: ${error.message}`)))
       this.#child.on('exit', (code, signal) => resolve(this.#endError(`ended with ${signal ?? `exit code ${code}`}`)))
     })
-    this.#rpc = connectRpc(recordChannel(this.#child, ended), {}, { errors: { TrellisError } })
+    this.#rpc = connectRpc(recordChannel(this.#child, ended), { warn } satisfies LibraryRpc, {
+      errors: { TrellisError },
+    })
   }
 
   /** Sends a call and returns its result. An aborted call rejects only after the host has undone it. */

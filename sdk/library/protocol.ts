@@ -42,6 +42,14 @@ export interface JudgedRun {
   readonly text: string
   /** This is the experiment's file. It is absent for a record that is judged again. */
   readonly yaml?: string
+  /** This is the file from which the experiment or the record was read. */
+  readonly input?: string | undefined
+}
+
+export interface LibraryOutput {
+  readonly kind: 'report' | 'junit' | 'record' | 'experiment'
+  readonly file: string
+  readonly text?: string | undefined
 }
 
 /** A host has at most one testnet, which `start` or `attach` sets. The caller numbers each `script` and `workload`. */
@@ -85,6 +93,8 @@ export interface HostCalls {
     folder?: string | undefined
   }): JudgedRun
   reports(request: Pick<JudgedRun, 'record' | 'verdict' | 'folder'>): { report: string | undefined; junit: string }
+  /** Writes regular files. An output without a text is the record. */
+  writeOutputs(request: Pick<JudgedRun, 'record' | 'input'> & { outputs: readonly LibraryOutput[] }): void
   explore(request: { testnet: HostInput; options: SearchSettings }): SearchReport
   shrink(request: { experiment: HostInput; testnet: HostInput; options: SearchSettings }): SearchReport
   save(request: { path: string }): { height: number }
@@ -96,4 +106,9 @@ export interface HostCalls {
 export interface HostRpc {
   perform(id: number, method: keyof HostCalls, request: unknown): unknown
   abort(id: number): void
+}
+
+/** The RPC interface that the library offers its host. */
+export interface LibraryRpc {
+  warn(text: string): void
 }

@@ -1,12 +1,12 @@
 // Adds the user's checks to a verdict, and makes the object that the user gets.
-import { mkdir, writeFile } from 'node:fs/promises'
-import { dirname } from 'node:path'
+import { resolve } from 'node:path'
 import { type Finding, MAX_EVIDENCE } from '../../api/results/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { recordTexts } from '../../chaos/journal/record-pieces.ts'
+import { appendToStream, isStream, packedFor } from '../output-stream.ts'
 import { TrellisError } from './error.ts'
 import { type HostProcess, withHost } from './host-process.ts'
-import type { JudgedRun } from './protocol.ts'
+import type { JudgedRun, LibraryOutput } from './protocol.ts'
 import type { JudgeOptions, OwnCheck, RunVerdict, VerdictFiles } from './types.ts'
 
 /** Runs the checks one after the other, and judges the run again with their findings. */
@@ -62,23 +62,33 @@ async function runCheck(
   }
 }
 
-/** Writes the requested files. The reports need a new host process, because that of the run may have ended. */
-async function save({ record, verdict, folder, yaml }: JudgedRun, files: VerdictFiles): Promise<void> {
+/**
+ * Writes the requested files with a new host process, because that of the run may have ended. This process writes only
+ * to streams, because the host has other descriptors.
+ */
+async function save({ record, verdict, folder, yaml, input }: JudgedRun, files: VerdictFiles): Promise<void> {
   if (files.experiment !== undefined && yaml === undefined)
     throw new TrellisError('refused', 'a record that is judged again has no experiment file; save it after the run')
-  const needsHost = files.report !== undefined || files.junit !== undefined
-  const reports = needsHost ? await withHost(host => host.call('reports', { record, verdict, folder })) : undefined
-  const toDocument = (whole: RunRecord): string => `${JSON.stringify(whole)}\n`
-  const texts = { ...reports, record: record && recordTexts(record, toDocument), experiment: yaml }
-  for (const kind of ['report', 'junit', 'record', 'experiment'] as const) {
-    const file = files[kind]
-    const text = texts[kind]
-    if (file === undefined || text === undefined) continue
-    try {
-      await mkdir(dirname(file), { recursive: true })
-      await writeFile(file, text)
-    } catch (error) {
-      throw new TrellisError('refused', `${file} cannot be written: ${(error as Error).message}; name another path`)
-    }
+  await withHost(async host => {
+    const needsReports = files.report !== undefined || files.junit !== undefined
+    const reports = needsReports ? await host.call('reports', { record, verdict, folder }) : undefined
+    const texts = { ...reports, experiment: yaml, record: undefined }
+    const wanted = (['report', 'junit', 'record', 'experiment'] as const).flatMap(kind => {
+      const file = files[kind]
+      const content = kind === 'record' ? record : texts[kind]
+      return file === undefined || content === undefined ? [] : { kind, file: resolve(file), text: texts[kind] }
+    })
+    const outputs = wanted.filter(({ file }) => !isStream(file))
+    await host.call('writeOutputs', { outputs, input, ...(files.record !== undefined && { record }) })
+    for (const output of wanted) if (!outputs.includes(output)) saveToStream(output, record)
+  })
+}
+
+function saveToStream({ file, text = '' }: LibraryOutput, record: RunRecord | undefined): void {
+  try {
+    const toDocument = (whole: RunRecord): string => `${JSON.stringify(whole)}\n`
+    appendToStream(file, text === '' && record ? packedFor(file, recordTexts(record, toDocument)) : [text])
+  } catch (error) {
+    throw new TrellisError('refused', `${file} cannot be written: ${(error as Error).message}; name another path`)
   }
 }

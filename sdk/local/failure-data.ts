@@ -6,7 +6,13 @@ import type { TestnetRecord } from '../../local/state/record.ts'
 import { canAt } from '../../testnet/experiments/abilities.ts'
 import type { RunRequest, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
-import { addFailureData, FAILURE_DATA_VARIABLE, type FailureStore } from '../run-folder/failure-data.ts'
+import {
+  addFailureData,
+  FAILURE_DATA_VARIABLE,
+  type FailureStore,
+  pruneFailureData,
+} from '../run-folder/failure-data.ts'
+import { warn } from '../warn.ts'
 
 /**
  * Saves the testnets that Trellis has started, and returns the path of the file. Returns undefined if there are none,
@@ -28,8 +34,12 @@ export async function saveFailedTestnets(
   const { saveFailure } = await import('../../local/saved/failure.ts')
   const terms = { maxBytes: store.maxBytes, warn: (text: string) => progress.line(text), signal }
   const write = (path: string): Promise<void> => saveFailure([first, ...others], path, terms)
-  return await addFailureData(store, { experiment: experiment.metadata.name, isSpare: isTrial }, write).catch(error => {
-    if (!(error instanceof LocalError && error.code === 'too-large')) throw error
-    throw new UsageError(error.message, `raise ${FAILURE_DATA_VARIABLE}, or keep the testnet with --keep-running`)
-  })
+  const file = await addFailureData(store, { experiment: experiment.metadata.name, isSpare: isTrial }, write).catch(
+    error => {
+      if (!(error instanceof LocalError && error.code === 'too-large')) throw error
+      throw new UsageError(error.message, `raise ${FAILURE_DATA_VARIABLE}, or keep the testnet with --keep-running`)
+    },
+  )
+  warn(progress, pruneFailureData(store, file))
+  return file
 }

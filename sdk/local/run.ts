@@ -39,7 +39,7 @@ import { assertNoNamespace } from '../documents.ts'
 import type { PlanRequest, Recording, RunRequest, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
 import { assertNotAborted, type PlannedRun, planRuns, type TestnetUnderTest } from '../experiment-plan.ts'
-import { type FailureStore, pruneFailureData } from '../run-folder/failure-data.ts'
+import type { FailureStore } from '../run-folder/failure-data.ts'
 import { runSoak } from '../soak.ts'
 import { bridgeCommandsHere, variablesOfChains } from './bridges.ts'
 import { localCommands } from './commands.ts'
@@ -170,7 +170,6 @@ export async function recordHere(
   signal: AbortSignal,
 ): Promise<Recording> {
   const names = testnetsIn(request.testnet).map(({ metadata }) => metadata.name)
-  pruneFailureData(failures, Date.now())
   const claims = new DisposableStack()
   try {
     // All runs claim testnets in the same order, so that no two runs wait for each other.

@@ -13,7 +13,8 @@ export interface ExperimentRow {
   readonly namespace: string
   readonly testnet: string
   /**
-   * This is the phase in the status of a ChaosExperiment. On this machine it is `Running`, or the result of a past run.
+   * This is the phase in the status of a ChaosExperiment. On this machine it is `Running`, `Killed`, or the result of
+   * a past run.
    */
   readonly phase: string
   readonly reason: string
@@ -70,23 +71,26 @@ export const localRow = (
 
 /** Returns the row of a past run that has a folder. Its age counts from its end. */
 export const pastRow = (
-  { name, folder, endedAt }: Omit<PastRun, 'verdict'>,
+  { name, folder, endedAt, isKilled }: Omit<PastRun, 'verdict'>,
   { testnet, result, reason, cause, fidelity, soak }: Verdict,
   now: number,
 ): ExperimentRow => ({
   name,
   namespace: '',
   testnet,
-  phase: soak?.isRunning ? 'Running' : result.replace(/^./, letter => letter.toUpperCase()),
+  phase: isKilled ? 'Killed' : phaseOf({ result, soak }),
   reason: cause?.finding ?? '',
   message: reason,
   healTime: null,
   deepestReorg: null,
-  fidelity,
+  fidelity: isKilled && !soak ? null : fidelity,
   ageMs: now - endedAt,
   pid: null,
   folder,
 })
+
+const phaseOf = ({ result, soak }: Pick<Verdict, 'result' | 'soak'>): string =>
+  soak?.isRunning ? 'Running' : result.replace(/^./, letter => letter.toUpperCase())
 
 /** Sorts the rows. Running experiments come first, by phase, and then finished ones, the newest first. */
 export function sortExperimentRows(rows: readonly ExperimentRow[]): ExperimentRow[] {

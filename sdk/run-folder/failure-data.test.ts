@@ -1,4 +1,15 @@
-import { mkdirSync, readdirSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
@@ -12,34 +23,42 @@ import {
   pruneFailureData,
   releaseFailureData,
 } from './failure-data.ts'
-
-const HOUR_MS = 3_600_000
+import { referToFailureData } from './failure-notes.ts'
+import { markFolder } from './mark.ts'
+import { createRunFolder } from './store.ts'
 
 let temporary: ReturnType<typeof temporaryRoot>
 let store: FailureStore
+let savedAt: number
 beforeEach(() => {
   temporary = temporaryRoot()
-  store = { root: join(temporary.root, '.failures'), maxBytes: 25 }
+  store = { root: join(temporary.root, '.failures'), maxBytes: 25, runsFolder: join(temporary.root, 'runs') }
+  savedAt = Date.parse('2020-01-01') / 1_000
 })
 afterEach(() => temporary.remove())
 
-/** Writes files of 10 bytes that are so many hours old. */
-function writeAged(hoursByName: Record<string, number>): void {
-  mkdirSync(store.root)
-  for (const [name, hours] of Object.entries(hoursByName)) {
-    const time = new Date(Date.now() - hours * HOUR_MS)
-    writeFileSync(join(store.root, name), Buffer.alloc(10))
-    utimesSync(join(store.root, name), time, time)
-  }
+/** Adds a file of 10 bytes. It is years old, and a second younger than the last. */
+const add = (isSpare = false) =>
+  addFailureData(store, { experiment: 'cut', isSpare }, async path => {
+    writeFileSync(path, Buffer.alloc(10))
+    utimesSync(path, ++savedAt, savedAt)
+  })
+
+async function addRun() {
+  const file = await add()
+  const folder = createRunFolder(store.runsFolder, 'cut', savedAt * 1_000)
+  referToFailureData(folder, file)
+  markFolder(folder, ['data-path.txt'])
+  return { file, folder }
 }
 
-const add = (isSpare: boolean) =>
-  addFailureData(store, { experiment: 'cut', isSpare }, path => writeFile(path, Buffer.alloc(10)))
+const stored = () => readdirSync(store.root).filter(name => name !== '.notes')
 
 test('the store is not among the folders of the runs, which CI uploads', () => {
   expect(failureStoreOf({ TRELLIS_HOME: '/state', TRELLIS_RUNS: '/artifacts' })).toEqual({
     root: '/state/.failures',
     maxBytes: 4 * 1_024 ** 3,
+    runsFolder: '/artifacts',
   })
 })
 
@@ -48,41 +67,80 @@ test('its bound is a size', () => {
   expect(() => failureStoreOf({ TRELLIS_FAILURE_DATA: 'off' })).toThrow('TRELLIS_FAILURE_DATA is off, which is no size')
 })
 
-test.each<[string, Record<string, number>, string[]]>([
-  ['the oldest files', { 'a.tgz': 3, 'b.tgz': 2, 'c.tgz': 1 }, ['b.tgz', 'c.tgz']],
-  ['a spare file before an older one', { 'a.tgz': 3, 'b.tgz': 2, 'c.tgz.spare': 1 }, ['a.tgz', 'b.tgz']],
-])('to make room for a new file, deletes %s', async (_name, files, left) => {
-  writeAged(files)
-  store = { ...store, maxBytes: 35 }
-  const file = await add(false)
-  expect(readdirSync(store.root)).toEqual([basename(file), ...left])
+test('data stay as long as there is room, however old they are', async () => {
+  const old = await add()
+  expect(pruneFailureData(store, await add())).toBeUndefined()
+  expect(existsSync(old)).toBe(true)
 })
 
-test.each<[string, Record<string, number>, string[]]>([
-  ['what is older than a week', { 'a.tgz': 169, 'b.tgz': 167 }, ['b.tgz']],
-  ['no file that was saved under a higher limit', { 'a.tgz': 1 }, ['a.tgz']],
-  ['a draft only after its writer is gone', { 'a.tgz.writing': 2, 'b.tgz.writing': 0 }, ['b.tgz.writing']],
-])('a run that saves nothing deletes %s', (_name, files, left) => {
-  writeAged(files)
-  pruneFailureData({ ...store, maxBytes: 5 }, Date.now())
-  expect(readdirSync(store.root)).toEqual(left)
+test('the oldest data make room, and the user is told', async () => {
+  const runs = [await addRun(), await addRun(), await addRun()]
+  expect(pruneFailureData(store, runs[2]!.file)).toMatch(
+    new RegExp(`^deleted the data of 1 old failure in .*TRELLIS_FAILURE_DATA.*${basename(runs[0]!.file)}$`),
+  )
+  expect(runs.map(({ file }) => existsSync(file))).toEqual([false, true, true])
+  expect(readdirSync(join(store.root, '.notes'))).toHaveLength(4)
+})
+
+test('a spare file goes before an older one, without a word', async () => {
+  const old = await add()
+  await add(true)
+  const added = await add()
+  expect(pruneFailureData(store, added)).toBeUndefined()
+  expect(stored().sort()).toEqual([old, added].map(file => basename(file)).sort())
+})
+
+test.each<[string, (run: { file: string; folder: string }) => void]>([
+  ['the user has changed them', ({ file }) => appendFileSync(file, 'x')],
+  ['the user has added to their run', ({ folder }) => writeFileSync(join(folder, 'notes.md'), 'mine')],
+  ['the user has renamed their run', ({ folder }) => renameSync(folder, `${folder}-keep`)],
+  ['the user has moved their run away', ({ folder }) => renameSync(folder, join(temporary.root, 'bug'))],
+  ['the user has copied their run', ({ folder }) => cpSync(folder, join(store.runsFolder, 'bug'), { recursive: true })],
+  [
+    'a find refers to them',
+    ({ file }) => referToFailureData(mkdirSync(join(temporary.root, '1-fork'), { recursive: true })!, file),
+  ],
+  ['an older release has saved them', () => rmSync(join(store.root, '.notes'), { recursive: true })],
+])('data stay if %s', async (_name, change) => {
+  const run = await addRun()
+  change(run)
+  expect(pruneFailureData({ ...store, maxBytes: 10 }, await add())).toBeUndefined()
+  expect(existsSync(run.file)).toBe(true)
+})
+
+test('the data of a run that the user has deleted make room', async () => {
+  const { file, folder } = await addRun()
+  rmSync(folder, { recursive: true })
+  pruneFailureData({ ...store, maxBytes: 10 }, await add())
+  expect(existsSync(file)).toBe(false)
+})
+
+test("renamed data and the user's own files stay", async () => {
+  renameSync(await add(), join(store.root, 'keep.tgz'))
+  const foreign = ['20200101-000000-cut-abcd.tgz', 'a.tgz.spare', 'a.tgz.writing']
+  for (const name of foreign) writeFileSync(join(store.root, name), Buffer.alloc(100))
+  const added = await add()
+  pruneFailureData({ ...store, maxBytes: 10 }, added)
+  expect(stored().sort()).toEqual([...foreign, basename(added), 'keep.tgz'].sort())
 })
 
 test('a full store makes room for a trial, which may be the next find', async () => {
-  writeAged({ 'a.tgz': 2, 'b.tgz': 1 })
-  const file = await add(true)
-  expect(keepFailureData(file)).toBe(true)
-  expect(readdirSync(store.root)).toEqual([basename(file), 'b.tgz'])
+  await add()
+  const old = await add()
+  const trial = await add(true)
+  pruneFailureData(store, trial)
+  expect(keepFailureData(trial)).toBe(true)
+  expect(stored().sort()).toEqual([old, trial].map(file => basename(file)).sort())
 })
 
 test('the file of a trial stays only while it is kept', async () => {
   const file = await add(true)
   keepFailureData(file)
   dropSpareFailureData(file)
-  expect(readdirSync(store.root)).toEqual([basename(file)])
+  expect(stored()).toEqual([basename(file)])
   releaseFailureData(file)
   dropSpareFailureData(file)
-  expect([keepFailureData(file), readdirSync(store.root)]).toEqual([false, []])
+  expect([keepFailureData(file), stored()]).toEqual([false, []])
 })
 
 test('only its user can enter the store, and a write that fails leaves nothing', async () => {

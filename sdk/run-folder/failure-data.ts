@@ -1,39 +1,52 @@
-// Stores the node data that failed runs have saved, and limits its size and age (ADR 15). The data contains keys, so it
+// Stores the node data that failed runs have saved, and limits its size (ADR 15). The data contains keys, so it
 // is not in the folders of the runs, which people share and CI systems upload.
 
 import { randomBytes } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, lstatSync, mkdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { memoryBytes } from '../../api/values/quantity.ts'
-import { FAILURE_DATA_DAYS } from '../../chaos/report/evidence/scene.ts'
+import { byteText, plural } from '../../foundation/text/format.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { rootOfStateFolders } from '../../local/state/state-folder.ts'
+import { draftOf } from '../../local/state/temporary.ts'
 import { UsageError } from '../errors.ts'
-import { datedRunName } from './store.ts'
+import { shownPath } from '../shown-path.ts'
+import {
+  dataOfKeptRuns,
+  isAsNoted,
+  isStillWanted,
+  notedFailureData,
+  noteFailureData,
+  removeFailureNote,
+} from './failure-notes.ts'
+import { datedRunName, rootOfRunFolders } from './store.ts'
 
 export const FAILURE_DATA_VARIABLE = 'TRELLIS_FAILURE_DATA'
 const DEFAULT_BOUND = '4Gi'
-const MAX_AGE_MS = FAILURE_DATA_DAYS * 24 * 3_600_000
-/** A file that has not grown for this long has lost the process that was writing it. */
-const WRITING_MS = 3_600_000
 
 /**
- * A file's ending gives its state. A *spare* file comes from a run of a search that has no folder, or none yet, and is
- * the first to be deleted.
+ * A *spare* file comes from a run of a search that has no folder, or none yet, and is the first to be deleted. Its name
+ * has a further ending.
  */
-const ENDINGS = { kept: '.tgz', spare: '.tgz.spare', writing: '.tgz.writing' }
-const withEnding = (file: string, ending: keyof typeof ENDINGS): string => file.replace(/\.tgz$/, ENDINGS[ending])
+const spareOf = (file: string): string => `${file}.spare`
 
 export interface FailureStore {
   readonly root: string
   /** This limits the data of one failure, and also all files together. With 0, nothing is saved. */
   readonly maxBytes: number
+  /** The runs in this folder may refer to the files. */
+  readonly runsFolder: string
 }
 
 /** Returns the store of this machine. @throws UsageError when its variable is no size */
 export function failureStoreOf(env: NodeJS.ProcessEnv): FailureStore {
   const bound = env[FAILURE_DATA_VARIABLE] || DEFAULT_BOUND
   try {
-    return { root: join(rootOfStateFolders(env), '.failures'), maxBytes: memoryBytes(bound) }
+    return {
+      root: join(rootOfStateFolders(env), '.failures'),
+      maxBytes: memoryBytes(bound),
+      runsFolder: rootOfRunFolders(env),
+    }
   } catch {
     const fix = `write one such as ${DEFAULT_BOUND}, or 0 to keep no data`
     throw new UsageError(`${FAILURE_DATA_VARIABLE} is ${bound}, which is no size`, fix, 'invalid-input')
@@ -50,33 +63,28 @@ export async function addFailureData(
   write: (path: string) => Promise<void>,
 ): Promise<string> {
   mkdirSync(store.root, { recursive: true, mode: 0o700 })
-  const file = join(
-    store.root,
-    `${datedRunName(experiment, Date.now())}-${randomBytes(2).toString('hex')}${ENDINGS.kept}`,
-  )
-  const draft = withEnding(file, 'writing')
-  const written = withEnding(file, isSpare ? 'spare' : 'kept')
-  try {
-    await write(draft)
-    renameSync(draft, written)
-  } finally {
-    rmSync(draft, { force: true })
-  }
-  pruneFailureData(store, Date.now(), written)
+  const file = join(store.root, `${datedRunName(experiment, Date.now())}-${randomBytes(2).toString('hex')}.tgz`)
+  using draft = draftOf(file)
+  await write(draft.path)
+  noteFailureData(file, statSync(draft.path))
+  renameSync(draft.path, isSpare ? spareOf(file) : file)
   return file
 }
 
 /** Turns a spare file into a kept one. Returns whether the data still exists. */
 export function keepFailureData(file: string): boolean {
-  renameIfThere(withEnding(file, 'spare'), file)
+  renameIfThere(spareOf(file), file)
   return existsSync(file)
 }
 
 /** Makes the file a spare one again, so that it is the first to be deleted. */
-export const releaseFailureData = (file: string): void => renameIfThere(file, withEnding(file, 'spare'))
+export const releaseFailureData = (file: string): void => renameIfThere(file, spareOf(file))
 
 /** Deletes the file if it is a spare one. */
-export const dropSpareFailureData = (file: string): void => rmSync(withEnding(file, 'spare'), { force: true })
+export function dropSpareFailureData(file: string): void {
+  rmSync(spareOf(file), { force: true })
+  if (!existsSync(file)) removeFailureNote(file)
+}
 
 function renameIfThere(from: string, to: string): void {
   try {
@@ -87,26 +95,48 @@ function renameIfThere(from: string, to: string): void {
 }
 
 /**
- * Deletes the files that are too old. To make room for `added`, it also deletes files beyond the size limit: spare ones
- * first, and the oldest first. Other processes may be pruning at the same time.
+ * Makes room for the file `added`: it deletes spare files first, and then the oldest, until the rest is within the
+ * limit. A file that is not provably Trellis' own and unchanged, or is still wanted, stays and does not count. Returns
+ * the sentence that tells the user, if the data of a run were deleted. Other processes may be pruning at the same time.
  */
-export function pruneFailureData({ root, maxBytes }: FailureStore, now: number, added?: string): void {
-  const files = (existsSync(root) ? readdirSync(root) : []).flatMap(name => {
-    const path = join(root, name)
-    const stats = statSync(path, { throwIfNoEntry: false })
-    return stats?.isFile() ? { path, bytes: stats.size, ageMs: now - stats.mtimeMs } : []
-  })
-  const rankOf = ({ path }: { path: string }): number => (path === added ? -1 : Number(path.endsWith(ENDINGS.spare)))
+export function pruneFailureData({ root, maxBytes, runsFolder }: FailureStore, added: string): string | undefined {
+  const files = notedFailureData(root).flatMap(file => storedFileOf(file) ?? [])
+  if (files.reduce((sum, { bytes }) => sum + bytes, 0) <= maxBytes) return undefined
+  const ofKeptRuns = new Set(dataOfKeptRuns(runsFolder))
+  const rankOf = ({ file, isSpare }: StoredFile): number => (file === added ? -1 : Number(isSpare))
+  const counted = files
+    .filter(({ file, isSpare }) => isSpare || !(ofKeptRuns.has(file) || isStillWanted(file)))
+    .sort((a, b) => rankOf(a) - rankOf(b) || b.savedAt - a.savedAt)
+  const deleted: string[] = []
   let total = 0
-  for (const { path, bytes, ageMs } of files.sort((a, b) => rankOf(a) - rankOf(b) || a.ageMs - b.ageMs)) {
-    if (path.endsWith(ENDINGS.writing)) {
-      if (ageMs > WRITING_MS) rmSync(path, { force: true })
-      continue
-    }
+  for (const { file, isSpare, bytes } of counted) {
     total += bytes
-    if (path === added) continue
-    // The size limit applies only when a file is added. An earlier run may have had a higher limit, and a run that
-    // saves nothing must not delete its data.
-    if (ageMs > MAX_AGE_MS || (added !== undefined && total > maxBytes)) rmSync(path, { force: true })
+    if (file === added || total <= maxBytes) continue
+    if (isSpare) dropSpareFailureData(file)
+    else {
+      rmSync(file, { force: true })
+      removeFailureNote(file)
+      deleted.push(basename(file))
+    }
   }
+  if (deleted.length === 0) return undefined
+  const limit = `which keeps ${byteText(maxBytes)} (${FAILURE_DATA_VARIABLE})`
+  return `deleted the data of ${plural(deleted.length, 'old failure')} in ${shownPath(root)}, ${limit}: ${listed(deleted)}`
+}
+
+interface StoredFile {
+  /** This is its path as a kept file. */
+  readonly file: string
+  readonly isSpare: boolean
+  readonly bytes: number
+  readonly savedAt: number
+}
+
+/** Returns undefined for a file that the user has changed. If the user has taken it away, its note is removed. */
+function storedFileOf(file: string): StoredFile | undefined {
+  const kept = lstatSync(file, { throwIfNoEntry: false })
+  const stats = kept ?? lstatSync(spareOf(file), { throwIfNoEntry: false })
+  if (!stats) removeFailureNote(file)
+  if (!stats || !isAsNoted(file, stats)) return undefined
+  return { file, isSpare: !kept, bytes: stats.size, savedAt: stats.mtimeMs }
 }

@@ -1,6 +1,6 @@
 // Writes and reads the files in the folder of a run (docs/guides/reports.md). A find of a search has the same files.
 
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { Document, isCollection, visit } from 'yaml'
 import { z } from 'zod'
@@ -19,8 +19,10 @@ import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { soakHtml } from '../../chaos/report/html/soak-page.ts'
 import { verdictText } from '../../chaos/report/terminal/text.ts'
 import { REDACTED } from '../../foundation/secrets/redaction.ts'
+import { sizeOf } from '../../local/state/log-file.ts'
+import { replaceFile } from '../output-file.ts'
 import { PROGRAM } from '../program-names.ts'
-import { readRun, writeRun } from '../recorded-run.ts'
+import { readRun, textsOfRun } from '../recorded-run.ts'
 import { shellLine } from '../shell-line.ts'
 
 export const runFiles = {
@@ -51,6 +53,9 @@ export const evidenceFiles: readonly string[] = [...recordFiles, runFiles.rounds
 /** A journal up to this size is held as text until it gets a folder. For a longer one, the record is stored instead. */
 export const MAX_CARRIED_JOURNAL = 128 * 1_024 ** 2
 
+/** No first line of a journal is this long. */
+const MAX_FIRST_LINE_BYTES = 4 * 1_024 ** 2
+
 /** Holds the verdict of a run and the evidence for it. */
 export interface RunEvidence {
   readonly verdict: Verdict
@@ -78,10 +83,10 @@ export const shownScene = (
 /** Writes the input files and the journal, which are known before the judge begins. @throws the system's error */
 export function writeRecording(folder: string, documents: Candidate, { record, journal }: Partial<RunEvidence>): void {
   mkdirSync(folder, { recursive: true })
-  writeFileSync(join(folder, runFiles.experiment), yamlOf(documents.experiment))
-  writeFileSync(join(folder, runFiles.testnet), testnetsIn(documents.testnet).map(yamlOf).join('---\n'))
+  replaceFile(join(folder, runFiles.experiment), [yamlOf(documents.experiment)])
+  replaceFile(join(folder, runFiles.testnet), [testnetsIn(documents.testnet).map(yamlOf).join('---\n')])
   if (journal) writeFileSync(join(folder, runFiles.journal), journal)
-  else if (record) writeRun(join(folder, runFiles.record), record)
+  else if (record) replaceFile(join(folder, runFiles.record), textsOfRun(record))
 }
 
 /** Returns the HTML report; undefined for a run without a record, unless it is a soak. */
@@ -89,29 +94,26 @@ export const reportPageOf = ({ record, verdict, logs }: RunEvidence, scene: Show
   verdict.soak ? soakHtml(verdict, verdict.soak) : record && verdictHtml(record, verdict, logs, scene)
 
 /**
- * Writes the logs, the scene, the report and the verdict. A folder is complete when it has verdict.json.
+ * Writes the logs, the stacks, the report and the verdict. A folder is complete when it has verdict.json.
  * @throws the system's error
  */
 export function writeEvidence(folder: string, evidence: RunEvidence): void {
-  const { verdict, record, logs = [], threads = [], dataFile } = evidence
+  const { verdict, record, logs = [], threads = [] } = evidence
   const scene = shownScene(evidence)
   try {
     writeLogs(folder, logs)
     if (threads.length > 0) mkdirSync(join(folder, runFiles.threads), { recursive: true })
     for (const { node, text } of threads) writeFileSync(join(folder, runFiles.threads, fileOfNode(node, '.txt')), text)
-    if (dataFile) writeFileSync(join(folder, runFiles.dataPath), `${dataFile}\n`)
     writeCoverage(folder, coverageOfAll([record]))
     const report = reportPageOf(evidence, scene)
-    if (report) writeFileSync(join(folder, runFiles.report), report)
+    if (report) replaceFile(join(folder, runFiles.report), [report])
   } finally {
     writeFileSync(
       join(folder, runFiles.text),
       verdictText(verdict, { color: false, verbose: true, record, logs, ...scene }),
     )
     // The file is replaced atomically, because another process may be reading a soak test's verdict so far.
-    const draft = join(folder, `.${runFiles.verdict}`)
-    writeFileSync(draft, verdictJson(verdict))
-    renameSync(draft, join(folder, runFiles.verdict))
+    replaceFile(join(folder, runFiles.verdict), [verdictJson(verdict)])
   }
 }
 
@@ -186,11 +188,15 @@ export function readRunFolder(folder: string): Partial<RunEvidence> {
   const verdict = readRunVerdict(folder)
   return {
     ...(verdict && { verdict }),
-    record: record ? readRun(record) : undefined,
+    record: record && hasEntry(record) ? readRun(record) : undefined,
     logs: readRunLogs(folder),
     ...readRunScene(folder),
   }
 }
+
+/** The journal of a run that was killed at its very beginning has no whole line. */
+const hasEntry = (file: string): boolean =>
+  basename(file) !== runFiles.journal || sizeOf(file) > MAX_FIRST_LINE_BYTES || readFileSync(file).includes('\n')
 
 /** Returns the text of a YAML file. Short lists and mappings take one line, as in the examples. */
 function yamlOf(value: object): string {

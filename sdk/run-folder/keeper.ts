@@ -1,7 +1,7 @@
 // Keeps the evidence of one run. It removes the secrets, collects the logs and the scene of a failure (the nodes'
 // stacks and data), and fills the run's folder.
 
-import { appendFileSync, closeSync, openSync, rmSync } from 'node:fs'
+import { appendFileSync, closeSync, openSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LogLine } from '../../api/observing/log-line.ts'
 import type { Verdict } from '../../api/results/verdict.ts'
@@ -16,6 +16,8 @@ import type { RunPaths } from '../../local/state/runs.ts'
 import { shipsScripts } from '../../testnet/containers/images.ts'
 import type { Recording, RunOrigin, RunRequest, StepListener } from '../driver.ts'
 import { describeFailure } from '../failure.ts'
+import { warn } from '../warn.ts'
+import { referToFailureData } from './failure-notes.ts'
 import {
   type FailureScene,
   type RunEvidence,
@@ -24,9 +26,14 @@ import {
   writeEvidence,
   writeRecording,
 } from './files.ts'
+import { markFolder } from './mark.ts'
 import { withPaths, wordFrom } from './paths.ts'
+import { deleteFolder, pruneRunFolders } from './prune.ts'
 import { keysOfTestnet, RunSecrets } from './secrets.ts'
-import { createRunFolder, pruneRunFolders } from './store.ts'
+import { createRunFolder } from './store.ts'
+
+/** The rounds of a soak test have marks of their own. */
+const MARKED_FILES = Object.values(runFiles).filter(name => name !== runFiles.rounds)
 
 export interface KeptEvidence extends RunEvidence {
   /** This is the absolute path of the run's folder. It is absent if the run has none, or it could not be written. */
@@ -117,7 +124,7 @@ export class EvidenceKeeper {
     const folder = this.#folder
     this.closeJournal()
     this.#folder = undefined
-    if (folder) this.#attempt(`${folder} cannot be deleted`, () => rmSync(folder, { recursive: true, force: true }))
+    if (folder) this.#attempt(`${folder} cannot be deleted`, () => deleteFolder(folder))
   }
 
   closeJournal(): void {
@@ -146,7 +153,7 @@ export class EvidenceKeeper {
       const documents = documentsOf(this.#request, record && repeatedBy?.(record))
       const safe = (this.#secrets ?? new RunSecrets(documents)).documents(documents)
       const recorded = this.#hasLiveJournal && this.#folder ? {} : { record: this.record, journal }
-      const folder = this.#folder ?? createRunFolder(this.#root, experiment.metadata.name, Date.now())
+      const folder = this.#folder ?? this.#createFolder(experiment.metadata.name)
       // In a container an absolute path names a file of the image, and a relative one is among the Testnet's scripts.
       const shipsFiles = shipsScripts(testnet.spec)
       const origins = testnetFolder && {
@@ -154,9 +161,20 @@ export class EvidenceKeeper {
         experiment: shipsFiles ? testnetFolder : process.cwd(),
       }
       const write = (path: string): string => (shipsFiles ? wordFrom(folder, path) : path)
-      this.#folder = folder
       writeRecording(folder, origins ? withPaths(safe, origins, write) : safe, recorded)
+      this.#mark(folder, true)
     })
+  }
+
+  /** Creates the folder. Its mark comes first, so that nobody takes it for that of a killed run. */
+  #createFolder(experiment: string): string {
+    this.#folder = createRunFolder(this.#root, experiment, Date.now())
+    this.#mark(this.#folder, true)
+    return this.#folder
+  }
+
+  #mark(folder: string, isWriting: boolean): void {
+    markFolder(folder, MARKED_FILES, isWriting ? { growing: runFiles.journal } : undefined)
   }
 
   /** Completes the folder, if the run has or needs one. A second call replaces the verdict. */
@@ -176,9 +194,16 @@ export class EvidenceKeeper {
     const logs = verdict.result !== 'passed' || keepsLogs ? await this.logs() : undefined
     const folder = this.#folder
     if (!folder) return { record, verdict, logs, ...scene }
-    this.#attempt(`${folder} is incomplete`, () => writeEvidence(folder, { record, verdict, logs, ...scene }))
+    const dataFile = scene?.dataFile
+    if (dataFile) this.#attempt(`${folder} is incomplete`, () => referToFailureData(folder, dataFile))
+    this.#attempt(`${folder} is incomplete`, () => {
+      writeEvidence(folder, { record, verdict, logs, ...scene })
+      this.#mark(folder, verdict.soak?.isRunning === true)
+    })
     if (!keepsOlderRuns)
-      this.#attempt('older runs cannot be deleted', () => pruneRunFolders(this.#root, folder, Date.now()))
+      this.#attempt('older runs cannot be deleted', () =>
+        warn(this.#progress, pruneRunFolders(this.#root, folder, Date.now())),
+      )
     return { record, verdict, logs, folder, ...scene }
   }
 

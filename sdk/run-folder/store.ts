@@ -1,20 +1,12 @@
-// Manages the folders of runs on this machine. It names them, lists them, and limits their number and size.
+// Manages the folders of runs on this machine. It names them and lists them.
 
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { Verdict } from '../../api/results/verdict.ts'
-import { removalOptions, rootOfStateFolders } from '../../local/state/state-folder.ts'
+import { rootOfStateFolders } from '../../local/state/state-folder.ts'
 import { readRunVerdict, runFiles } from './files.ts'
+import { isBeingWritten } from './mark.ts'
 
-/** Each result has its own count, so that neither passes nor interrupted runs push out a failure. */
-const KEPT = { ofEachResult: 50, bytes: 1024 ** 3 }
-/**
- * A folder without a verdict counts as being written for this long after its last entry. After that, its process is
- * taken to be dead.
- */
-const WRITING_MS = 3_600_000
-/** When the folders are too large together, they are deleted in this order. */
-const LEAST_WANTED_FIRST = ['passed', 'inconclusive', 'unjudged', 'failed'] as const
 /** A folder's name is its time of creation in UTC and its experiment, such as `20260131-120041-halves`. */
 const RUN_NAME = /^(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)-[a-z0-9-]+$/
 
@@ -25,6 +17,8 @@ export interface PastRun {
   readonly endedAt: number
   /** This is undefined while the folder is being written, and if its process was killed before the end. */
   readonly verdict: Verdict | undefined
+  /** Whether its process has ended before the last verdict. */
+  readonly isKilled: boolean
 }
 
 /**
@@ -68,46 +62,25 @@ export function datedNamesIn(root: string): string[] {
 export function pastRuns(root: string): PastRun[] {
   return datedNamesIn(root)
     .filter(name => RUN_NAME.test(name) && existsSync(join(root, name, runFiles.experiment)))
-    .map(name => ({
-      name,
-      folder: join(root, name),
-      endedAt:
-        statSync(join(root, name, runFiles.journal), { throwIfNoEntry: false })?.mtimeMs ??
-        statSync(join(root, name, runFiles.rounds), { throwIfNoEntry: false })?.mtimeMs ??
-        Date.parse(name.replace(RUN_NAME, '$1-$2-$3T$4:$5:$6Z')),
-      verdict: readRunVerdict(join(root, name)),
-    }))
+    .map(name => {
+      const folder = join(root, name)
+      const endedAt =
+        statSync(join(folder, runFiles.journal), { throwIfNoEntry: false })?.mtimeMs ??
+        statSync(join(folder, runFiles.rounds), { throwIfNoEntry: false })?.mtimeMs ??
+        Date.parse(name.replace(RUN_NAME, '$1-$2-$3T$4:$5:$6Z'))
+      const verdict = readRunVerdict(folder)
+      return { name, folder, endedAt, verdict, isKilled: wasKilled(folder, verdict) }
+    })
+}
+
+/** Tells whether the process of a run has ended before its last verdict. `verdict` is the one in its folder. */
+export function wasKilled(folder: string, verdict: Verdict | undefined): boolean {
+  if (verdict && !verdict.soak?.isRunning) return false
+  // The files are read again, because the process may have finished the folder meanwhile.
+  if (isBeingWritten(folder)) return false
+  return !existsSync(join(folder, runFiles.verdict)) || readRunVerdict(folder)?.soak?.isRunning === true
 }
 
 /** Whether the run is of this experiment. Without a verdict, only the name of its folder says so. */
 export const isRunOf = (experiment: string, { name, verdict }: PastRun): boolean =>
   (verdict?.experiment ?? name.replace(/^\d+-\d+-/, '')) === experiment
-
-/**
- * Deletes the oldest folders beyond the limits, but never `spared` or one that is being written. Other processes may be
- * pruning at the same time.
- */
-export function pruneRunFolders(root: string, spared: string, now: number, kept = KEPT): void {
-  const runs = pastRuns(root)
-    .filter(({ verdict, endedAt }) => (verdict && !verdict.soak?.isRunning) || now - endedAt > WRITING_MS)
-    .map(({ folder, verdict }) => ({ folder, result: verdict?.result ?? 'unjudged', bytes: bytesIn(folder) }))
-  let bytes = runs.reduce((sum, run) => sum + run.bytes, 0)
-  const remove = (run: (typeof runs)[number]): void => {
-    if (run.folder === spared) return
-    rmSync(run.folder, removalOptions)
-    bytes -= run.bytes
-  }
-  const byResult = LEAST_WANTED_FIRST.map(result => runs.filter(run => run.result === result))
-  for (const alike of byResult) alike.splice(kept.ofEachResult).forEach(remove)
-  for (const run of byResult.flatMap(alike => alike.reverse())) if (bytes > kept.bytes) remove(run)
-}
-
-function bytesIn(folder: string): number {
-  try {
-    const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-    return files.reduce((sum, file) => sum + statSync(join(folder, file)).size, 0)
-  } catch {
-    // Another process is deleting it.
-    return 0
-  }
-}

@@ -1,7 +1,7 @@
 // Writes and reads the results of suites. A suite is a command with several runs. Each suite writes a folder, and
 // `--rerun` and `chaos merge` read earlier results.
 
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { z } from 'zod'
 import type { SuiteResult } from '../../api/results/verdict.ts'
@@ -10,8 +10,14 @@ import { comparisonMarkdown } from '../../chaos/report/formats/comparison-markdo
 import { verdictJson } from '../../chaos/report/formats/json.ts'
 import { comparisonJunit } from '../../chaos/report/formats/junit.ts'
 import { comparisonHtml } from '../../chaos/report/html/comparison-page.ts'
+import { plural } from '../../foundation/text/format.ts'
 import { UsageError } from '../errors.ts'
+import { replaceFile } from '../output-file.ts'
+import { statIfPossible } from '../output-stream.ts'
+import { isBeingWritten, markFolder, sizeIfUnchanged } from '../run-folder/mark.ts'
+import { deleteFolder } from '../run-folder/prune.ts'
 import { createRunFolder, datedNamesIn } from '../run-folder/store.ts'
+import { shownPath } from '../shown-path.ts'
 
 const SUITES_FOLDER = 'suites'
 const KEPT_SUITES = 20
@@ -46,26 +52,36 @@ function pastSuites(runsFolder: string): string[] {
   return datedNamesIn(root).map(name => join(root, name))
 }
 
+/** Creates the folder of a new suite, and returns it. @throws the system's error */
+export const createSuiteFolder = (runsFolder: string, name: string): string =>
+  createRunFolder(join(runsFolder, SUITES_FOLDER), name, Date.now())
+
 /**
- * Creates the folder of a new suite, and returns it. It deletes the oldest such folders.
+ * Deletes the folders of the oldest suites, unless the user has changed them. Returns the sentence that tells the user,
+ * if it has deleted any.
  * @throws the system's error
  */
-export function createSuiteFolder(runsFolder: string, name: string): string {
-  const folder = createRunFolder(join(runsFolder, SUITES_FOLDER), name, Date.now())
-  for (const old of pastSuites(runsFolder).slice(KEPT_SUITES)) rmSync(old, { recursive: true, force: true })
-  return folder
+export function pruneSuiteFolders(runsFolder: string): string | undefined {
+  const deleted = pastSuites(runsFolder)
+    .filter(folder => sizeIfUnchanged(folder) !== undefined)
+    .slice(KEPT_SUITES)
+    .filter(folder => !isBeingWritten(folder) && deleteFolder(folder))
+  if (deleted.length === 0) return undefined
+  const where = shownPath(join(runsFolder, SUITES_FOLDER))
+  return `deleted the results of ${plural(deleted.length, 'old suite')} in ${where}, which keeps ${KEPT_SUITES}; rename a folder to keep it`
 }
 
 /**
  * Writes the result in all formats into the folder of its suite. `origin` has the paths of the suite's files.
  * @throws the system's error
  */
-export function writeSuiteFolder(folder: string, suiteResult: SuiteResult, origin: string): void {
-  // Newer suites may have pruned the folder while this one ran.
+export function writeSuiteFolder(folder: string, suiteResult: SuiteResult, origin: string, isOver: boolean): void {
+  // The user may have moved the folder while the suite ran.
   mkdirSync(folder, { recursive: true })
-  writeFileSync(join(folder, ORIGIN_FILE), origin)
-  for (const { name, textOf } of Object.values(suiteFiles))
-    writeFileSync(join(folder, name), textOf(seenFrom(folder, suiteResult)))
+  const files = Object.values(suiteFiles)
+  replaceFile(join(folder, ORIGIN_FILE), [origin])
+  for (const { name, textOf } of files) replaceFile(join(folder, name), [textOf(seenFrom(folder, suiteResult))])
+  markFolder(folder, [ORIGIN_FILE, ...files.map(({ name }) => name)], isOver ? undefined : {})
 }
 
 const values = z.record(z.string(), z.union([z.string(), z.number()]))
@@ -97,10 +113,14 @@ const suiteResultSchema = z.looseObject({
   ),
 })
 
+/** Returns the file with the result, given that file or the folder of its suite. */
+export const resultFileOf = (path: string): string =>
+  statIfPossible(path)?.isDirectory() ? join(path, suiteFiles.reportJson.name) : path
+
 /** Reads what `--report-json` wrote for several runs, or the folder of a suite. @throws UsageError */
 export function readSuiteResult(path: string): SuiteResult {
   const fix = 'name a file that `chaos run --report-json` wrote for several runs, or the folder of a suite'
-  const file = statSync(path, { throwIfNoEntry: false })?.isDirectory() ? join(path, suiteFiles.reportJson.name) : path
+  const file = resultFileOf(path)
   let parsed: unknown
   try {
     if (statSync(file).size > MAX_RESULT_BYTES) throw new Error(`it has more than ${MAX_RESULT_BYTES / 2 ** 20} MiB`)

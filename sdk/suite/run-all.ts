@@ -11,7 +11,7 @@ import { InterruptedError, UsageError } from '../errors.ts'
 import { describeFailure } from '../failure.ts'
 import { endLine } from '../model/start-line.ts'
 import { type RunResult, run, verdictWithoutRecord } from '../run.ts'
-import { pruneRunFolders } from '../run-folder/store.ts'
+import { pruneRunFolders } from '../run-folder/prune.ts'
 import { Scheduler } from '../scheduling/scheduler.ts'
 import { asCopy } from '../testnet-copies.ts'
 import { mayBeOfSlowness, mayHaveLackedRoom } from './repeat.ts'
@@ -59,7 +59,7 @@ export async function runAll<Request extends SuiteRequest>(
   const { start, jobs, onResult } = options
   const suite = new Suite(driver, options, stop, requests)
   // Old folders are pruned once here and not after each run, because the result of the suite links to all its runs.
-  if (requests.length > 1) tryToPrune(driver.runsFolder)
+  if (requests.length > 1) tryToPrune(driver.runsFolder, options.onWarning)
   const isSideBySide = goSideBySide(requests, jobs)
   /**
    * These results are held back, because the load of the other runs may have spoilt them. Such runs are repeated with
@@ -88,9 +88,10 @@ export async function runAll<Request extends SuiteRequest>(
   suite.throwIfNoneRan()
 }
 
-function tryToPrune(runsFolder: string): void {
+function tryToPrune(runsFolder: string, onWarning: RunAllOptions<unknown>['onWarning']): void {
   try {
-    pruneRunFolders(runsFolder, '', Date.now())
+    const deleted = pruneRunFolders(runsFolder, '', Date.now())
+    if (deleted) onWarning?.(deleted)
   } catch {
     // Each run reports a folder that cannot be written.
   }

@@ -6,9 +6,10 @@ import { join } from 'node:path'
 import type { Command } from 'commander'
 import { required } from '../../../foundation/required.ts'
 import type { Recording, StepListener } from '../../../sdk/driver.ts'
-import { numberedFile, secondsOf } from '../../../sdk/recorded-run.ts'
+import { numberedFile } from '../../../sdk/output-file.ts'
+import { secondsOf } from '../../../sdk/recorded-run.ts'
 import { judgeRecording, type RunResult, storeRecord } from '../../../sdk/run.ts'
-import { runFiles } from '../../../sdk/run-folder/files.ts'
+import { recordFiles, runFiles } from '../../../sdk/run-folder/files.ts'
 import { rootOfRunFolders } from '../../../sdk/run-folder/store.ts'
 import type { SetExit } from '../../exit-codes.ts'
 import type { Terminal } from '../../terminal.ts'
@@ -28,18 +29,29 @@ export function addJudge(chaos: Command, terminal: Terminal, setExit: SetExit): 
     'find or write the HTML report of a finished run',
     'Prints the verdict of a finished run, or that of a soak test so far, and the path of its report. --report writes it to a file of your choice, also for a run without a folder. The exit code is 0 whatever the result.',
   ).action(async (run: string | undefined, options: JudgeOptions) => {
-    checkReports(options)
-    const found = findRun(run, options, terminal)
+    const found = findAndCheck(run, options, terminal)
     if (typeof found !== 'string' && showStored(found, options, terminal)) return
     const hasReport = await judgeRun(found, options, terminal, () => {})
     if (!hasReport && !options.report) terminal.err('add `--report FILE` to write the HTML report')
   })
   add('judge', 'judge a finished run again', 'Judges a finished run again. The exit code is its result.').action(
     async (run: string | undefined, options: JudgeOptions) => {
-      checkReports(options)
-      await judgeRun(findRun(run, options, terminal), options, terminal, setExit)
+      await judgeRun(findAndCheck(run, options, terminal), options, terminal, setExit)
     },
   )
+}
+
+/** Finds the run, and checks that the reports can be written without harm to it. @throws UsageError */
+function findAndCheck(run: string | undefined, options: JudgeOptions, terminal: Terminal): StoredRunEvidence | string {
+  checkReports(options, [run])
+  const found = findRun(run, options, terminal)
+  const folder = typeof found === 'string' ? undefined : found.folder
+  if (folder)
+    checkReports(
+      options,
+      [...recordFiles, runFiles.verdict].map(file => join(folder, file)),
+    )
+  return found
 }
 
 /**

@@ -8,6 +8,7 @@ import type { Driver } from '../../../sdk/driver.ts'
 import { UsageError } from '../../../sdk/errors.ts'
 import { type ExperimentRow, pastRow, sortExperimentRows } from '../../../sdk/model/experiment-rows.ts'
 import { type HistoryRow, historyRows } from '../../../sdk/model/run-history.ts'
+import { verdictOfKilled } from '../../../sdk/run-folder/killed.ts'
 import { pastRuns } from '../../../sdk/run-folder/store.ts'
 import { shownPath } from '../../../sdk/shown-path.ts'
 import { type Listing, outputOption, rowFormats } from '../../output.ts'
@@ -58,12 +59,13 @@ async function listOnThisMachine(
   signal: AbortSignal,
 ): Promise<Listing<ExperimentRow>> {
   const running = (await driver.experiments(signal)).filter(row => isRunOf(name, row.name))
-  const past = pastRuns(driver.runsFolder).flatMap(({ verdict, ...run }) =>
-    verdict && isRunOf(name, verdict.experiment) ? pastRow(run, verdict, Date.now()) : [],
-  )
+  const past = pastRuns(driver.runsFolder).flatMap(run => {
+    const verdict = run.isKilled ? verdictOfKilled(run.folder, run.verdict) : run.verdict
+    return verdict && isRunOf(name, verdict.experiment) ? pastRow(run, verdict, Date.now()) : []
+  })
   const shown = output === 'table' ? past.slice(0, MAX_SHOWN_RUNS) : past
   const rows = [...running, ...shown]
-  const none = `no experiment ${name ? `${name} ` : ''}runs on this machine, and none has left a verdict; start one with \`${program} chaos run FILE\``
+  const none = `no experiment ${name ? `${name} ` : ''}runs on this machine, and none has left a folder; start one with \`${program} chaos run FILE\``
   const older =
     past.length > shown.length
       ? [`${plural(past.length - shown.length, 'older run')} not shown; \`-o wide\` shows all`]

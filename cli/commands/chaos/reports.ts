@@ -1,7 +1,7 @@
 // Produces the output of `chaos run`, `chaos judge` and `chaos report`: the verdict on stdout, the report files and the
 // exit code.
 
-import { existsSync, statSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Command } from 'commander'
 import type { Coverage } from '../../../api/observing/coverage.ts'
@@ -18,7 +18,8 @@ import type { LineOptions } from '../../../chaos/report/terminal/lines.ts'
 import type { SummaryOptions } from '../../../chaos/report/terminal/summary.ts'
 import { verdictText } from '../../../chaos/report/terminal/text.ts'
 import { plain } from '../../../foundation/text/theme.ts'
-import { assertWritable, writeReport } from '../../../sdk/output-file.ts'
+import { checkOutputs, type Output, writeOutput } from '../../../sdk/output-file.ts'
+import { isStream } from '../../../sdk/output-stream.ts'
 import type { RunResult } from '../../../sdk/run.ts'
 import { reportPageOf, shownScene } from '../../../sdk/run-folder/files.ts'
 import { shownPath } from '../../../sdk/shown-path.ts'
@@ -37,6 +38,24 @@ export interface ReportOptions {
   readonly record?: string
   readonly coverage?: string
   readonly verbose?: boolean
+}
+
+/** Lists the options that name a file to write. */
+const fileOptions = {
+  report: { option: '--report', kind: 'report' },
+  reportJson: { option: '--report-json', kind: 'result' },
+  junit: { option: '--junit', kind: 'junit' },
+  summary: { option: '--summary', kind: 'summary' },
+  coverage: { option: '--coverage', kind: 'coverage' },
+  record: { option: '--record', kind: 'record' },
+} as const satisfies Partial<Record<keyof ReportOptions, Omit<Output, 'file'>>>
+
+type FileOption = keyof typeof fileOptions
+
+/** Writes the file of an option, if the user has set it. @throws UsageError */
+export function writeReport(name: FileOption, options: ReportOptions, textOf: (file: string) => string): void {
+  const file = options[name]
+  if (file !== undefined) writeOutput({ ...fileOptions[name], file }, textOf(file))
 }
 
 /** Adds the options for output that can be made from verdicts alone, without the records of the runs. */
@@ -71,13 +90,11 @@ export function reportRun(
   const missing = [!hasReport && options.report && '--report', !record && options.record && '--record'].filter(Boolean)
   if (missing.length > 0)
     terminal.err(`no recorded run: ${whyNoRecord}; nothing was written for ${missing.join(' and ')}`)
-  if (hasReport && options.report) writeReport(options.report, reportPageOf(result, scene) ?? '')
-  if (options.reportJson) writeReport(options.reportJson, verdictJson(verdict))
-  if (options.junit) writeReport(options.junit, verdictJunit(verdict, seconds))
-  if (options.summary) {
-    const about = { experiment: verdict.experiment, testnet: verdict.testnet, combinations: 1 }
-    writeReport(options.summary, comparisonMarkdown(compare(about, [{ values: {}, seconds, verdict }])))
-  }
+  if (hasReport) writeReport('report', options, () => reportPageOf(result, scene) ?? '')
+  writeReport('reportJson', options, () => verdictJson(verdict))
+  writeReport('junit', options, () => verdictJunit(verdict, seconds))
+  const about = { experiment: verdict.experiment, testnet: verdict.testnet, combinations: 1 }
+  writeReport('summary', options, () => comparisonMarkdown(compare(about, [{ values: {}, seconds, verdict }])))
   reportCoverage(coverageOfAll([record]), options, terminal)
   // A run that was killed has left no report in its folder.
   const report = hasReport ? (options.report ?? (folder && [join(folder, 'report.html')].find(existsSync))) : undefined
@@ -96,21 +113,25 @@ export function reportRun(
 export function reportCoverage(coverage: Coverage | undefined, options: ReportOptions, terminal: Terminal): void {
   if (options.coverage === undefined) return
   const why = coverage?.unseen[0] ?? 'no run has ended on a testnet with `spec.chaos.coverage: true`'
-  if (coverage?.programs.length) writeReport(options.coverage, lcovOf(coverage))
+  if (coverage?.programs.length) writeReport('coverage', options, () => lcovOf(coverage))
   else terminal.err(`nothing was written for --coverage: ${why}`)
 }
 
 /** Writes the result of a suite into the files that the options name, as far as `isWanted` accepts them. */
 function writeSuiteResult(suiteResult: SuiteResult, options: ReportOptions, isWanted = (_file: string) => true): void {
-  for (const [option, { textOf }] of Object.entries(suiteFiles)) {
-    const file = options[option as keyof typeof suiteFiles]
-    if (file && isWanted(file)) writeReport(file, textOf(seenFrom(dirname(file), suiteResult)))
+  for (const name of Object.keys(suiteFiles) as (keyof typeof suiteFiles)[]) {
+    const file = options[name]
+    if (file !== undefined && isWanted(file))
+      writeReport(name, options, () => suiteFiles[name].textOf(seenFrom(dirname(file), suiteResult)))
   }
 }
 
-/** Overwrites the reports that an earlier command has left. A pipe is left alone, so that it gets only one result. */
-export const replaceOlderReports = (suiteResult: SuiteResult, options: ReportOptions): void =>
-  writeSuiteResult(suiteResult, options, file => statSync(file, { throwIfNoEntry: false })?.isFile() === true)
+/**
+ * Writes the reports of a suite that still runs. Before the first result, it only replaces those of an earlier command.
+ * A stream is left alone, so that it gets only one result.
+ */
+export const reportSuiteSoFar = (suiteResult: SuiteResult, options: ReportOptions): void =>
+  writeSuiteResult(suiteResult, options, file => !isStream(file) && (suiteResult.runs.length > 0 || existsSync(file)))
 
 /** Prints the table of a suite's runs, writes the requested reports and sets the exit code. */
 export function reportSuiteResult(
@@ -146,13 +167,18 @@ function formatVerdict(
 }
 
 /**
- * Checks before a run that its reports can be written afterwards.
- * @throws UsageError if a file cannot be written
+ * Checks before a run that its reports can be written afterwards, and would replace nothing but earlier reports.
+ * `inputs` are the files that the command reads, and `records` are all files of `--record`, if it numbers them.
+ * @throws UsageError
  */
 export function checkReports(
-  files: Partial<Record<'report' | 'reportJson' | 'junit' | 'summary' | 'record' | 'coverage', string | undefined>>,
+  options: Pick<ReportOptions, FileOption>,
+  inputs: readonly (string | undefined)[],
+  records: readonly (string | undefined)[] = [options.record],
 ): void {
-  const { report, reportJson, junit, summary, record, coverage } = files
-  for (const file of [report, reportJson, junit, summary, record, coverage])
-    if (file !== undefined) assertWritable(file)
+  const outputs = Object.entries(fileOptions).flatMap(([name, traits]) => {
+    const files = name === 'record' ? records : [options[name as FileOption]]
+    return files.flatMap(file => (file === undefined ? [] : { ...traits, file }))
+  })
+  checkOutputs(outputs, inputs)
 }

@@ -13,10 +13,14 @@ import type { RunResult } from '../../../sdk/run.ts'
 import { runFiles } from '../../../sdk/run-folder/files.ts'
 import { goSideBySide, type RunAllOptions, runAll } from '../../../sdk/suite/run-all.ts'
 import { SuiteDisplay } from '../../suite-display.ts'
-import { replaceOlderReports } from './reports.ts'
-import { type CommandPlan, type NumberedRun, simulatesSeeds } from './run-plan.ts'
+import { reportSuiteSoFar } from './reports.ts'
+import type { CommandPlan, NumberedRun } from './run-plan.ts'
 import type { RunCommand } from './run-setup.ts'
 import { suiteWriter } from './suite.ts'
+
+/** The results so far may be written for this long, and beyond that for this share of the suite's time. */
+const FREE_WRITING_MS = 5_000
+const WRITING_SHARE = 0.05
 
 type EndedRun = RunResult & Pick<ComparedRun, 'repeatedAfter'>
 type RunInFolder = Pick<ComparedRun, 'values' | 'verdict'> & { readonly folder: string }
@@ -64,12 +68,16 @@ export class RunsOutcome {
 export async function carryOutRuns(command: RunCommand, plan: CommandPlan): Promise<RunsOutcome> {
   const { options, driver, start, progress, stop, force } = command
   const outcome = new RunsOutcome()
-  const writeSuite =
-    plan.isCompared && !simulatesSeeds(options) ? suiteWriter(driver.runsFolder, plan.suite, plan.origin) : undefined
+  const writeSuite = plan.isCompared ? suiteWriter(driver.runsFolder, plan.suite, plan.origin, progress) : undefined
+  const writeSoFar = (): void => {
+    if (!writeSuite) return
+    writeSuite(outcome.runs, false)
+    reportSuiteSoFar(compare(plan.suite, outcome.runs), options)
+  }
   // All runs count as not run from the start. Otherwise a suite that is killed, or of which no run can begin, would
   // leave the result of an earlier one for `--rerun`, `merge` and the CI system to read.
-  writeSuite?.([])
-  if (plan.isCompared) replaceOlderReports(compare(plan.suite, []), options)
+  writeSoFar()
+  const keepResults = sparingly(writeSoFar)
   const { requests, suiteDisplay } = withDisplay(command, plan)
   const onKept = ({ metadata }: Testnet): void => {
     outcome.keptTestnet = metadata.name
@@ -84,17 +92,37 @@ export async function carryOutRuns(command: RunCommand, plan: CommandPlan): Prom
     onResult: (request, result) => {
       outcome.add(request, result)
       if (!plan.isCompared) outcome.only = result
+      keepResults()
       showEnd(command, plan, { values: request.values, verdict: result.verdict }, outcome.runs.length)
     },
   }
   try {
     await runAll(driver, requests, terms, stop)
   } finally {
-    outcome.pageLine = writeSuite?.(outcome.runs)
+    outcome.pageLine = writeSuite?.(outcome.runs, true)
     suiteDisplay?.close()
   }
   progress.clear()
   return outcome
+}
+
+/**
+ * Returns a function that calls `write`, unless the writes have used up their share of the time. Each write has all runs
+ * so far, so only thousands of short simulations do that. A write that fails is repeated, and reported, at the end.
+ */
+function sparingly(write: () => void): () => void {
+  const beganAt = performance.now()
+  let spentMs = 0
+  return () => {
+    const now = performance.now()
+    if (spentMs > FREE_WRITING_MS + WRITING_SHARE * (now - beganAt)) return
+    try {
+      write()
+    } catch {
+      // The other runs go on.
+    }
+    spentMs += performance.now() - now
+  }
 }
 
 /**

@@ -13,7 +13,7 @@ import type { RunRequest, StepListener } from '../../../sdk/driver.ts'
 import { UnfitError, UsageError } from '../../../sdk/errors.ts'
 import type { PlannedRun } from '../../../sdk/experiment-plan.ts'
 import { runWarnings } from '../../../sdk/model/run-warnings.ts'
-import { numberedFile } from '../../../sdk/recorded-run.ts'
+import { numberedFile } from '../../../sdk/output-file.ts'
 import { assertRunnable, mapOrRefuseAll } from '../../../sdk/refusals.ts'
 import type { SuiteIdentity } from '../../../sdk/suite/results.ts'
 import { expectedMsOf, type SuiteRun } from '../../../sdk/suite/selection.ts'
@@ -55,16 +55,20 @@ export async function planCommand(command: RunCommand): Promise<CommandPlan> {
   const source = suiteSourceOf(command)
   const { runs, ...selection } = selectRuns(all, options, about, driver.runsFolder, source)
   const jobs = chooseJobs(command, runs)
-  checkReports({ ...options, record: runs[0]?.recordFile })
+  checkReports(
+    options,
+    inputsOf(command),
+    runs.map(({ recordFile }) => recordFile),
+  )
   const suite = { ...about, ...selection, combinations: runs.length }
   return { planned, runs, jobs, isCompared, suite, origin: source.origin }
 }
 
 /**
  * Tells whether the command simulates many seeds. Any such run can be repeated from its seed, so only a few of them
- * write a folder, and the suite writes none.
+ * write a folder.
  */
-export const simulatesSeeds = ({ simulated = false, seeds }: RunOptions): boolean => simulated && seeds !== undefined
+const simulatesSeeds = ({ simulated = false, seeds }: RunOptions): boolean => simulated && seeds !== undefined
 
 /**
  * Prints warnings about anything that may make a run inconclusive.
@@ -153,6 +157,16 @@ function suiteSourceOf({ file, sources, on, options }: RunCommand): SuiteSource 
     content: JSON.stringify([sources.map(({ written }) => written), testnetFile && readFileSync(testnetFile, 'utf8')]),
   }
 }
+
+/**
+ * Returns the files that the command reads. That of `--rerun` is not among them, because the new result continues it,
+ * and may take its place.
+ */
+const inputsOf = ({ sources, on, options: { on: testnet, from } }: RunCommand): (string | undefined)[] => [
+  ...sources.map(({ file }) => file),
+  typeof on === 'object' ? testnet : undefined,
+  from,
+]
 
 function commonRequestFields({ options, operatorCluster, force }: RunCommand): Partial<RunRequest> {
   const { replace = false, detach = false } = options

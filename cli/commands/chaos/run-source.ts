@@ -1,15 +1,16 @@
 // Resolves the argument of `chaos report` and `chaos judge` to a run on this machine, or to the name of an experiment
 // in a cluster.
 
-import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { required } from '../../../foundation/required.ts'
 import type { Cluster } from '../../../sdk/cluster/connect.ts'
 import type { StepListener } from '../../../sdk/driver.ts'
 import { UsageError } from '../../../sdk/errors.ts'
+import { statIfPossible } from '../../../sdk/output-stream.ts'
 import { readRun } from '../../../sdk/recorded-run.ts'
 import { type RunEvidence, readRunFolder } from '../../../sdk/run-folder/files.ts'
-import { isRunOf, pastRuns, rootOfRunFolders } from '../../../sdk/run-folder/store.ts'
+import { verdictOfKilled } from '../../../sdk/run-folder/killed.ts'
+import { isRunOf, pastRuns, rootOfRunFolders, wasKilled } from '../../../sdk/run-folder/store.ts'
 import type { Terminal } from '../../terminal.ts'
 import { clusterOf, namesCluster, type PlaceOptions } from '../place.ts'
 
@@ -31,9 +32,10 @@ export function findRun(
 ): StoredRunEvidence | string {
   const isName = run === undefined || /^[a-z0-9-]{1,253}$/.test(run)
   const isInCluster = namesCluster(options, terminal)
-  const found = run === undefined ? undefined : attemptStat(run)
+  if (run === '-') return { record: readRun('/dev/stdin') }
+  const found = run === undefined ? undefined : statIfPossible(run)
   if (!isName && found?.isDirectory()) return readStoredRun(resolve(run), terminal)
-  if (run !== undefined && (!isName || found?.isFile())) return { record: readRun(run), source: run }
+  if (run !== undefined && (!isName || (found && !found.isDirectory()))) return { record: readRun(run), source: run }
   const past = pastRuns(rootOfRunFolders(terminal.env))
   const named = past.find(({ name }) => name === run)
   if (named) return readStoredRun(named.folder, terminal)
@@ -50,18 +52,11 @@ export function findRun(
   )
 }
 
-/** Returns undefined for a path that cannot be read. `readRun` later reports the reason. */
-function attemptStat(path: string) {
-  try {
-    return statSync(path)
-  } catch {
-    return undefined
-  }
-}
-
 function readStoredRun(folder: string, terminal: Terminal): StoredRunEvidence {
   const evidence = readRunFolder(folder)
-  if (evidence.record || evidence.verdict) return { ...evidence, folder }
+  const { record, verdict: stored } = evidence
+  const verdict = !record && wasKilled(folder, stored) ? verdictOfKilled(folder, stored) : stored
+  if (record || verdict) return { ...evidence, ...(verdict && { verdict }), folder }
   throw new UsageError(
     `${folder} is not the folder of a run: it has neither journal.jsonl nor verdict.json`,
     `\`${terminal.program} chaos list\` shows the runs`,

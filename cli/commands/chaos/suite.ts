@@ -12,6 +12,7 @@ import { shownPath } from '../../../sdk/shown-path.ts'
 import {
   createSuiteFolder,
   lastSuiteResult,
+  pruneSuiteFolders,
   readSuiteResult,
   type SuiteIdentity,
   suiteFiles,
@@ -19,6 +20,7 @@ import {
   writeSuiteFolder,
 } from '../../../sdk/suite/results.ts'
 import { type SuiteRun, takeShard, withoutPassed } from '../../../sdk/suite/selection.ts'
+import { warn } from '../../../sdk/warn.ts'
 
 export interface SuiteOptions {
   readonly simulated?: boolean
@@ -95,12 +97,15 @@ export function suiteWriter(
   runsFolder: string,
   suite: Omit<SuiteResult, 'result' | 'runs'>,
   origin: string,
-): (runs: readonly ComparedRun[]) => string {
+  progress: StepListener,
+): (runs: readonly ComparedRun[], isOver: boolean) => string {
   let folder: string | undefined
-  return runs => {
+  return (runs, isOver) => {
     try {
+      const isNew = folder === undefined
       folder ??= createSuiteFolder(runsFolder, suite.experiment)
-      writeSuiteFolder(folder, compare(suite, runs), origin)
+      writeSuiteFolder(folder, compare(suite, runs), origin, isOver)
+      if (isNew) warn(progress, pruneSuiteFolders(runsFolder))
       return `report of all runs: ${shownPath(join(folder, suiteFiles.report.name))}`
     } catch (error) {
       return `the folder of the suite cannot be written: ${(error as Error).message}`

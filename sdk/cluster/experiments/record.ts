@@ -1,13 +1,13 @@
 // Fetches runs from the store of results, which keeps their folders even after their experiments are deleted.
 
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, mkdirSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import type { LogLine } from '../../../api/observing/log-line.ts'
 import type { Verdict } from '../../../api/results/verdict.ts'
 import { parseJournal } from '../../../chaos/journal/lines.ts'
 import type { RunRecord } from '../../../chaos/journal/record.ts'
 import { NewerFormatError } from '../../../foundation/stored-format.ts'
+import { temporaryFolder } from '../../../local/state/temporary.ts'
 import { SERIES_LABEL, VALUES_ANNOTATION } from '../../../operator/chaos/names.ts'
 import type { StoredExperiment } from '../../../operator/chaos/stored-experiment.ts'
 import { type KeptResult, STORE_RESTART_MS } from '../../../operator/results/protocol.ts'
@@ -20,7 +20,8 @@ import {
   recordFiles,
   runFiles,
 } from '../../run-folder/files.ts'
-import { pruneRunFolders } from '../../run-folder/store.ts'
+import { markFolder } from '../../run-folder/mark.ts'
+import { pruneRunFolders } from '../../run-folder/prune.ts'
 import type { Cluster } from '../connect.ts'
 import { ResultReader } from './result-reader.ts'
 
@@ -33,6 +34,8 @@ export type FetchedRun = FetchedOutcome &
     readonly journal?: string | undefined
     readonly logs: readonly LogLine[]
     readonly folder?: string
+    /** This sentence says which older runs were deleted to make room. */
+    readonly deleted?: string | undefined
   }
 
 /**
@@ -49,12 +52,12 @@ export async function fetchRecord(
   const { status } = finished
   if (status?.record === undefined)
     return (await fromConfigMaps(cluster, finished, signal)) ?? { none: status?.evidence ?? 'the runner stored none' }
-  let draft: string | undefined
   try {
     const reader = new ResultReader(cluster, STORE_RESTART_MS)
     const kept = await reader.find(status.record, signal)
     if (runsFolder) mkdirSync(runsFolder, { recursive: true, mode: 0o700 })
-    draft = mkdtempSync(join(runsFolder ?? tmpdir(), '.trellis-fetch-'))
+    using temporary = temporaryFolder('fetch', runsFolder)
+    const draft = temporary.path
     const evidence = [...recordFiles, runFiles.logs, runFiles.threads, runFiles.verdict]
     const wanted = kept.parts.filter(part => runsFolder || evidence.includes(part))
     await reader.download({ ...kept, parts: wanted }, draft, signal)
@@ -63,14 +66,14 @@ export async function fetchRecord(
     if (!outcome) return { none: `${kept.id} has no ${runFiles.journal}` }
     if (!runsFolder) return { ...outcome, logs, threads, journal: readShortJournal(draft) }
     const folder = join(runsFolder, kept.id)
-    if (!existsSync(folder)) renameSync(draft, folder)
-    pruneRunFolders(runsFolder, folder, Date.now())
-    return { ...outcome, logs, threads, folder }
+    if (!existsSync(folder)) {
+      renameSync(draft, folder)
+      markFolder(folder, wanted)
+    }
+    return { ...outcome, logs, threads, folder, deleted: pruneRunFolders(runsFolder, folder, Date.now()) }
   } catch (error) {
     signal.throwIfAborted()
     return (await fromConfigMaps(cluster, finished, signal)) ?? { none: (error as Error).message }
-  } finally {
-    if (draft) rmSync(draft, { recursive: true, force: true })
   }
 }
 

@@ -100,6 +100,7 @@ export async function requireRecord(
       `name one of the runs; ${cluster.command(`chaos list ${name}`)} lists them`,
     )
   const found = await fetchRecord(cluster, finished, signal, runsFolder)
+  if ('deleted' in found && found.deleted) progress.line(found.deleted)
   if (!('none' in found)) return withStatus(found, finished, progress)
   const series = metadata.labels?.[SERIES_LABEL]
   const others = series === undefined ? '' : `, ${cluster.command(`chaos list ${series}`)} lists the other runs`
