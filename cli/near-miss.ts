@@ -1,7 +1,6 @@
 // Guesses which command the user meant, if they wrote it at the wrong level or used the word of another tool.
 import type { Command } from 'commander'
 import { nearestOf } from '../api/parsing/explain.ts'
-import { removedOptions } from '../sdk/removed-options.ts'
 import { commandPathOf } from './examples.ts'
 
 /** Maps our commands to the words that Docker, kubectl and similar tools use for them. */
@@ -16,18 +15,10 @@ const otherWords: Readonly<Record<string, readonly string[]>> = {
   'chaos run': ['test', 'inject'],
 }
 
-/**
- * Adds the command that was probably meant to commander's error for an unknown command. For a command or option that
- * was removed, it returns a message that names the replacement.
- */
+/** Adds the command that was probably meant to commander's error for an unknown command. */
 export function withNearMiss(error: string, program: string, commands: readonly Command[]): string {
   const [unknown, word = ''] = /^unknown command '(.*)'/.exec(error) ?? []
-  const [, flag = ''] = /^unknown option '--([\w-]+)/.exec(error) ?? []
-  const instead = removedOptions.get(flag.replace(/-(\w)/g, (_, letter: string) => letter.toUpperCase()))
-  if (instead) return `--${flag} was removed; ${instead}\n`
   if (!unknown) return error
-  if (word === 'replay')
-    return `\`chaos replay\` was removed; \`${program} chaos report\` has the timeline with the events and the logs\n`
   const paths = new Map(commands.toReversed().map(command => [command.name(), commandPathOf(command)]))
   const exact = paths.get(word) ?? Object.entries(otherWords).find(([, words]) => words.includes(word))?.[0]
   // Commander compares the spelling only with the commands of one level.

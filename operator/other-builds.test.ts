@@ -29,7 +29,7 @@ test('the condition names the nodes of another build, and those that report none
     status: 'False',
     reason: 'StalePods',
     message: expect.stringMatching(
-      /\(old, an older one without an id\).* b-0, m-1; run `kubectl .* delete pods -l trellis.dev\/testnet=t,/,
+      /\(old, unknown\).* b-0, m-1; run `kubectl .* delete pods -l trellis.dev\/testnet=t,/,
     ),
   })
 })

@@ -22,11 +22,11 @@ export interface OtherBuilds {
   readonly fix: string
 }
 
-/** A node or net agent that reports its build. An old build without an id reports none. */
+/** A node or net agent, with the build that it reports. */
 type Reporter = Pick<NodeStatus, 'name' | 'build'>
 
 function describe(others: readonly Reporter[], own: string): string {
-  const builds = new Set(others.map(({ build }) => build ?? 'an older one without an id'))
+  const builds = new Set(others.map(({ build }) => build ?? 'unknown'))
   return `another build of Trellis (${listed([...builds])}) than the operator's (${own}) runs in`
 }
 

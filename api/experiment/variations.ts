@@ -12,10 +12,6 @@ export const isBuiltInVariation = (name: string): name is BuiltInVariation =>
 const MAX_ENTRIES = 32
 export const MAX_COMBINATIONS = 64
 
-/** The fix for the former option `vary` of a search. */
-export const INSTEAD_OF_VARY =
-  'list the values in the spec of the Testnet, for example `variations: { network.stack: [gossipsub, casper] }`'
-
 const named = <Value extends z.ZodType>(value: Value) =>
   z
     .record(z.string().min(1).max(253), value)

@@ -2,7 +2,7 @@
 // on the stream of the node's events, without a request for each (ADR 9). The code is pure. A reader sends GET
 // /v1/events with `Upgrade: trellis-watch`. The node answers 101 and writes its usual server-sent events. Whenever the
 // reader then sends a byte, the node adds an event `status` with what has changed, or an event `refusal` with the error
-// of GET /status. An older node ignores the header and sends only its events.
+// of GET /status.
 import { z } from 'zod'
 import { compileLazily } from '../../foundation/json/compiled-schema.ts'
 import type { BlockRef } from './observation.ts'

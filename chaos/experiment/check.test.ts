@@ -120,7 +120,6 @@ test.each([
   ['{name: a, duration: 1s, clock: {}}', 'does not say how far the clock is off'],
   ['{name: a, duration: 1s, clock: {ahead: 1s, behind: 1s}}', 'a clock cannot be ahead and behind'],
   ['{name: a, duration: 1s, clock: {ahead: 25h}}', 'must be at most 24h'],
-  ['{name: a, duration: 1s, kill: {unsynced: lost}}', 'write `powerLoss: {}`'],
   ['{name: a, run: {command: [curl, "{miner-0.api}"]}}', 'run.command[1]: `{miner-0.api}` would not be replaced'],
   ['{name: a, run: {command: [echo hi]}}', 'or `[sh, -c, "echo hi"]`'],
   ['{name: a, duration: 1s, cpu: {limit: 50}}', '50 must be at most 8; write `50m`'],

@@ -263,21 +263,10 @@ spec:
 })
 
 test.each([
-  ['  during: { finality: stalls }', 'figure: finality, during: faults'],
-  ['  heal: { maxReorgDepth: 3 }', 'figure: reorgDepth, during: recovery'],
-  ['  heal: { finality: stalls }', 'during: recovery'],
-  ['  heal: { nodes: [] }', 'during: recovery'],
-  ['    - { name: last, kill: {}, during: { lag: { atMost: 1 } } }', 'during: NAME-OF-THE-FAULT'],
-])('a limit outside `limits` is refused with the entry to write: %s', (line, entry) => {
-  const [problem] = problemsOf(document('seed: [a, b]', line))
-  expect(problem).toContain('write an entry of `spec.limits`')
-  expect(problem).toContain(entry)
-})
-
-test.each([
-  ['  probes: []', '`spec.checks`, and add `every: 1s`'],
-  ['  heal: { checks: [] }', 'to `spec.checks`'],
-  ['  matrix: [{ field: seed, values: [a] }]', 'variations: { faults.far.duration: [10s, 60s] }'],
-])('%s is refused with its new spelling', (line, fix) =>
-  expect(problemsOf(document('seed: [a]', line))).toEqual([expect.stringContaining(fix)]),
+  ['  during: { finality: stalls }', 'during'],
+  ['  heal: { finality: stalls }', 'finality'],
+  ['    - { name: last, kill: {}, duration: 1s, times: 3 }', 'times'],
+  ['    - { name: last, kill: { unsynced: lost }, duration: 1s }', 'unsynced'],
+])('an unknown field is refused, and not ignored: %s', (line, field) =>
+  expect(problemsOf(document('seed: [a]', line))).toEqual([expect.stringContaining(`has no field \`${field}\``)]),
 )

@@ -22,14 +22,12 @@ import { joinTestnets, testnetsIn } from '../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { writtenCommand } from '../faults/run.ts'
 import { typesIn } from '../faults/table.ts'
-import { figureNames } from '../model/limits.ts'
 import { checkFaults } from './check-faults.ts'
 import { checkLimits } from './check-limits.ts'
 import { checkSeries } from './check-series.ts'
 import { checkSoak } from './check-soak.ts'
 import { checkUserCheckFields } from './check-user-checks.ts'
 import { type ChaosExperiment, experimentSchema, runName } from './schema.ts'
-import { formerFields } from './server-rules.ts'
 
 /** One run of an experiment. */
 export interface MatrixRun {
@@ -99,29 +97,8 @@ const checkApart = ({ spec }: ChaosExperiment): RuleViolation[] =>
 
 const runKind: Kind<ChaosExperiment> = { kind: 'ChaosExperiment', schema: experimentSchema, check: checkExperiment }
 
-const REPEAT_HINT = 'write `repeat: { every: 10s, times: 30 }`'
-const limitHint = (limit: string): string =>
-  `write an entry of \`spec.limits\`, for example \`{ ${limit} }\` (docs/reference/figures.md)`
-/** These hints help with unknown fields of a fault. The key is the path below the fault. */
-const faultHints = new Map([
-  ['during', limitHint('figure: lag, during: NAME-OF-THE-FAULT, atMost: 3')],
-  ['kill.unsynced', 'write `powerLoss: {}` in place of `kill`: it drops the writes that were not synced'],
-  ['every', REPEAT_HINT],
-  ['times', REPEAT_HINT],
-])
-
 export const experimentKind: Kind<ChaosExperiment> = {
   ...runKind,
-  hint: path => {
-    const [, section, field, ...below] = path
-    if (section === 'heal' && field === 'doubleSigning') return 'remove it: double signing fails every run'
-    if (section === 'during') return limitHint('figure: finality, during: faults, is: stalls')
-    if (section === 'heal' && field === 'maxReorgDepth')
-      return limitHint('figure: reorgDepth, during: recovery, atMost: 3')
-    if (section === 'heal' && [...figureNames, 'nodes', 'transactions'].includes(String(field)))
-      return limitHint('figure: lag, during: recovery, atMost: 3')
-    return section === 'faults' ? faultHints.get(below.join('.')) : formerFields.get(path.join('.'))
-  },
   check: experiment =>
     experiment.spec.variations ? checkMatrix(experiment, experiment.spec.variations) : checkExperiment(experiment),
 }

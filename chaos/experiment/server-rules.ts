@@ -147,18 +147,7 @@ const rules: readonly Rule[] = [
   },
 ]
 
-/** These fields have been replaced by others. The value tells the user what to write instead. */
-export const formerFields: ReadonlyMap<string, string> = new Map([
-  ['spec.probes', 'move its items to `spec.checks`, and add `every: 1s` to each one that has no `every`'],
-  ['spec.heal.checks', 'move its items to `spec.checks`'],
-  [
-    'spec.matrix',
-    'write `variations` with a list for each field, such as `variations: { faults.far.duration: [10s, 60s] }`',
-  ],
-])
-
 export const experimentRules: KindRules = {
-  formerFields,
   // The defaults would fill half a screen of `kubectl describe`.
   omitsDefaults: true,
   rules: [...rules, ...allFaultTypes.flatMap(({ serverRules }) => serverRules?.rules ?? [])],

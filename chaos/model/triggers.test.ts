@@ -44,7 +44,6 @@ const testnetOf = (protocol: keyof typeof promisesOfProtocol): TestnetFacts => (
 const net = testnetOf('trellis')
 
 test.each([
-  [[kill('a', 'every: 10s, times: 30')], 'repeat: { every: 10s, times: 30 }'],
   [[kill('a', 'repeat: { every: 5s, times: 2 }')], 'leaves no time between repetitions'],
   [[kill('a', 'repeat: { times: 2 }')], 'needs a period'],
   [[kill('a', 'repeat: { every: 6s, times: 2 }'), kill('a-2')], 'like another fault'],

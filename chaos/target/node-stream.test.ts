@@ -123,7 +123,7 @@ test('a node at a new address answers immediately, and its restart is a gap', as
   await expect(client.status(options)).rejects.toThrow()
 })
 
-test('a node that ignores the upgrade, as older images do, still gives events and statuses', async () => {
+test('a connection that is not upgraded, as behind a proxy, still gives events and statuses', async () => {
   const { url, status, server, requests } = await startNode()
   Object.assign(server.listening, { shouldUpgradeCallback: () => false })
   const { client } = await follow(url)

@@ -11,7 +11,7 @@ import { ports, ROLE_LABEL } from '../build/names.ts'
 import type { WantedObject } from '../build/testnet-objects.ts'
 import type { OperatorConfig } from '../config.ts'
 import type { Api } from '../runtime/api.ts'
-import { ifFound, isNotFound, isRefusal } from '../runtime/api-error.ts'
+import { ifFound, isNotFound } from '../runtime/api-error.ts'
 import type { ReconcileResult } from '../runtime/controller.ts'
 import type { EventRecorder } from '../runtime/events.ts'
 import { type ApiResource, type KubeObject, keyOf, nameOf, resources } from '../runtime/resource.ts'
@@ -22,7 +22,7 @@ import { findOtherTestnets } from './observing/other-testnets.ts'
 import { OwnSecrets, readSecret, secretsBeside } from './observing/own-secrets.ts'
 import { isReady, isSupervised, isUp, nodeServedBy, podIpOf } from './observing/pods.ts'
 import { type NodePoller, type PollAssignment, type PollTimes, pollIntervalMs } from './observing/poller.ts'
-import { routes, type Stores } from './observing/stores.ts'
+import type { Stores } from './observing/stores.ts'
 import { ChainAccesses } from './planning/exposure.ts'
 import { LockedSpecs } from './planning/locked-specs.ts'
 import { earliest, invalidPlan, Planner } from './planning/plan.ts'
@@ -324,9 +324,7 @@ export class TestnetController {
       try {
         return [{ resource, object: await this.#parts.api.get(resource, object.metadata, signal) }]
       } catch (error) {
-        // The roles of an older chart may not allow routes. The apply is then refused too, which the status reports.
-        if (isNotFound(error) || (isRefusal(error) && routes.some(({ plural }) => plural === resource.plural)))
-          return []
+        if (isNotFound(error)) return []
         throw error
       }
     })

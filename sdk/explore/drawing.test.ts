@@ -482,8 +482,7 @@ test.each<[Parameters<typeof searchOf>[1], RegExp]>([
     /spec.variations.network.stack\[1\]: spec.network.stack: /,
   ],
   [{ faults: ['wipe'], variations: { 'groups.miner.count': [1, 2] } }, /no fault `wipe` can be drawn/],
-  [{ timeLapse: 5 } as object, /timeLapse: .*shorten the block interval/],
-  [{ vary: {} } as object, /vary: .*`variations: \{/],
+  [{ vary: {} } as object, /has no field `vary`/],
   [{ for: '10' }, /options: for: /],
 ])('%j is refused', (options, message) => {
   expect(() => searchOf(miners(4), options)).toThrow(message)

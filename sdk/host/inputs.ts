@@ -11,7 +11,6 @@ import { parseResources, type Resource } from '../../chaos/experiment/resources.
 import { type ExperimentFile, experimentPath, readDocuments, readExperimentFile, refuse } from '../documents.ts'
 import type { HostInput } from '../library/protocol.ts'
 import { testnetKindIn } from '../presets.ts'
-import { removedOptions } from '../removed-options.ts'
 
 const text = z.string().optional()
 export const withinSchema = duration({ min: '100ms', max: '24h' })
@@ -26,7 +25,7 @@ export const hostSettingsSchema = z.strictObject({
 
 /** Checks the arguments of a call, because JavaScript callers have no type checker. @throws InputError */
 export function checkArguments<T>(call: string, schema: z.ZodType<T>, value: unknown): T {
-  const checked = checkPlain({ kind: call, schema, hint: ([option]) => removedOptions.get(String(option)) }, value)
+  const checked = checkPlain({ kind: call, schema }, value)
   if ('value' in checked) return checked.value
   throw new InputError(
     checked.violations.map(({ path, message, fix }) => ({ file: call, path: formatPath(path), message, fix })),

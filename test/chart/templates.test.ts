@@ -215,10 +215,10 @@ function testChart(helm: string, line: (typeof helmLines)[number]): void {
       'watch.namespaces.0: Does not match',
     ],
     [
-      'the removed value of a search',
-      'search.resources.limits.memory=1Gi',
-      'examples/search-job.yml',
-      'examples/search-job.yml',
+      'a value that the chart does not have',
+      'search.enabled=true',
+      "additional properties 'search' not allowed",
+      'Additional property search',
     ],
     [
       'a namespace twice',

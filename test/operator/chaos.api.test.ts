@@ -193,9 +193,7 @@ describe.skipIf(tier.missing !== undefined)('an experiment', () => {
     await $({ env, signal, quiet: true })`exec ${process.execPath} ${RUNNER} ${args}`
     const { message } = await cut.becomes('Inconclusive', 'Unsupported')
     // Simulated nodes report no build.
-    expect(message).toMatch(
-      /another build of Trellis \(an older one without an id\) than the operator's \(\w+\) runs in .*miners-0/,
-    )
+    expect(message).toMatch(/another build of Trellis \(unknown\) than the operator's \(\w+\) runs in .*miners-0/)
     expect(message).toContain(`kubectl -n ${namespace} delete pods -l trellis.dev/testnet=net,`)
   })
 

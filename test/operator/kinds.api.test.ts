@@ -249,9 +249,6 @@ describe.skipIf(tier.missing !== undefined)('the kinds', () => {
       experiment(halves, { variations: { 'testnet.network.stack': ['casper'] } }),
       'every run needs its own testnet',
     ],
-    ['the former matrix', experiment(halves, { matrix: [{ field: 'seed', values: ['a'] }] }), 'write `variations`'],
-    ['the former probes', experiment(halves, { probes: [{ name: 'a' }] }), '`every: 1s`'],
-    ['the former checks', experiment(halves, { heal: { checks: [{ name: 'a' }] } }), '`spec.checks`'],
     ['an unknown way to kill', experiment({ kill: { how: 'machine' } }), 'Unsupported value'],
     [
       'runs whose names would be too long',

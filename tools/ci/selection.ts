@@ -66,8 +66,6 @@ export async function selectTests(args: readonly string[], env: NodeJS.ProcessEn
 
 function parseSelection(args: readonly string[]) {
   const flag = { type: 'boolean', default: false } as const
-  if (args.includes('--store-times'))
-    throw new Error('times are no longer stored: remove --store-times, and read them at the end of the output')
   try {
     const options = { since: { type: 'string' }, gate: flag, list: flag } as const
     const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true })

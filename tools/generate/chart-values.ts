@@ -86,11 +86,6 @@ export const chartValuesSchema = z.strictObject({
     }),
     resources: ownResources,
   }),
-  /**
-   * This value was removed. The schema accepts it and the templates refuse it, because only they can say what to use
-   * instead.
-   */
-  search: kubernetes.optional(),
   agent: z.strictObject({
     enabled: z.boolean(),
     namespace: z.union([z.literal(''), namespaceName]),

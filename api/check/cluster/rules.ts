@@ -45,11 +45,6 @@ export interface KindRules {
    */
   readonly omitsDefaults?: boolean
   /**
-   * The fix for each list that was removed, by its path. An API server would silently drop a field that it does not
-   * know.
-   */
-  readonly formerFields?: ReadonlyMap<string, string>
-  /**
    * The key fields of each list, by its path. A list of texts has none. The API server refuses duplicates in these
    * lists, and server-side apply can own single items.
    */

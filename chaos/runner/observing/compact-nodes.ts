@@ -1,6 +1,6 @@
 // The runner's side of the compact forms of statuses and link rules (api/observing/compact.ts), which it uses for nodes
-// on a real network. A node that does not know a compact form answers in the plain one, or refuses the request and then
-// gets the plain one.
+// on a real network. A node that does not know all the peers of a compact rule refuses it, and then gets the
+// plain one.
 //
 // A compact status has digests in place of its long lists, such as the validators, and each list is fetched once for
 // all nodes. A compact link rule is compressed.

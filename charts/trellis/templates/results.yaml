@@ -2,9 +2,6 @@
 {{- $results := .Values.results }}
 {{- $keptIn := include "trellis.resultsKeptIn" . }}
 {{- $image := include "trellis.image" (dict "image" .Values.image "version" .Chart.AppVersion) }}
-{{- if .Values.search }}
-{{- fail "the value search was removed: delete it, and set the resources in a Job of your own, such as examples/search-job.yml" }}
-{{- end }}
 {{- $config := dict
   "service" (printf "%s/%s" .Release.Namespace $name)
   "port" 8083

@@ -47,7 +47,7 @@ const dropped: ReadonlySet<string> = new Set(['title', 'examples', RANGE, 'anyOf
  */
 export function structural(
   json: Schema,
-  { rules, listKeys, formerFields, localFields, omitsDefaults }: KindRules,
+  { rules, listKeys, localFields, omitsDefaults }: KindRules,
   path = '',
 ): Schema {
   const used = new Set<string>()
@@ -85,10 +85,6 @@ export function structural(
           convert(field, at === '' ? name : `${at}.${name}`, isInUnion),
         ]),
       )
-    }
-    for (const [former, fix] of formerFields ?? []) {
-      const name = former.slice(former.lastIndexOf('.') + 1)
-      if (former === `${at}.${name}`) Object.assign(converted.properties as object, { [name]: refusedList(fix) })
     }
     if (node.items) converted.items = convert(node.items as Schema, `${at}[]`, isInUnion)
     if (converted.additionalProperties) {
@@ -130,14 +126,6 @@ const outline = ({ type, description }: Schema): Schema => ({
   type,
   description: `Not in a cluster. ${description}`,
   ...(type === 'array' ? { items: { type: 'object', [KEEPS_UNKNOWN]: true } } : { [KEEPS_UNKNOWN]: true }),
-})
-
-/** Returns the schema of a removed list field. It refuses every value, with a message that says what to do instead. */
-const refusedList = (fix: string): Schema => ({
-  type: 'array',
-  description: `This field was removed: ${fix}.`,
-  items: { type: 'object', [KEEPS_UNKNOWN]: true },
-  'x-kubernetes-validations': [{ rule: 'false', message: `was removed: ${fix}` }],
 })
 
 /**

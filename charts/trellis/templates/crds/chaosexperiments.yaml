@@ -1600,15 +1600,6 @@ spec:
                           message: must be at least 1s
                         - rule: duration(self) <= duration('1h')
                           message: must be at most 1h
-                    checks:
-                      type: array
-                      description: "This field was removed: move its items to `spec.checks`."
-                      items:
-                        type: object
-                        x-kubernetes-preserve-unknown-fields: true
-                      x-kubernetes-validations:
-                        - rule: "false"
-                          message: "was removed: move its items to `spec.checks`"
                 injector:
                   description: "What injects link faults. `kernel`: packet rules, which in a cluster need net agents (docs/guides/kubernetes/real-packets.md). `userspace`: the nodes or their sidecars, which hold back and delay bytes; not between clients that connect directly. `auto`: the kernel if it can inject all faults of the run, otherwise userspace. Default: `auto`."
                   type: string
@@ -1675,24 +1666,6 @@ spec:
                   default: false
                   description: "On Kubernetes: set it to `true` to lift all faults immediately and end the run. This cannot be undone. Without a `schedule` no other field can change. On one machine use `trellis chaos abort`. Default: `false`."
                   type: boolean
-                probes:
-                  type: array
-                  description: "This field was removed: move its items to `spec.checks`, and add `every: 1s` to each one that has no `every`."
-                  items:
-                    type: object
-                    x-kubernetes-preserve-unknown-fields: true
-                  x-kubernetes-validations:
-                    - rule: "false"
-                      message: "was removed: move its items to `spec.checks`, and add `every: 1s` to each one that has no `every`"
-                matrix:
-                  type: array
-                  description: "This field was removed: write `variations` with a list for each field, such as `variations: { faults.far.duration: [10s, 60s] }`."
-                  items:
-                    type: object
-                    x-kubernetes-preserve-unknown-fields: true
-                  x-kubernetes-validations:
-                    - rule: "false"
-                      message: "was removed: write `variations` with a list for each field, such as `variations: { faults.far.duration: [10s, 60s] }`"
               required:
                 - testnet
                 - faults
