@@ -1,8 +1,9 @@
 // Formats a Trellis command so that the user can paste it into the shell from which they started this one.
 import { join } from 'node:path'
 import { packageFolder } from '../foundation/package-folder.ts'
+import { shellLine } from '../foundation/text/command-line.ts'
 import { PROGRAM } from '../sdk/program-names.ts'
-import { findInPath, shellLine } from '../sdk/shell-line.ts'
+import { findInPath } from '../sdk/shell-line.ts'
 import { shownPath } from '../sdk/shown-path.ts'
 import type { Terminal } from './terminal.ts'
 

@@ -4,6 +4,7 @@
 import { forTerminal } from '../foundation/text/own-codes.ts'
 import { choosePaint, type Paint } from '../foundation/text/theme.ts'
 import { PLUGIN, PROGRAM } from '../sdk/program-names.ts'
+import { withProgramName } from './program-name.ts'
 
 export interface Terminal {
   readonly env: NodeJS.ProcessEnv
@@ -28,8 +29,9 @@ export interface Terminal {
 
 const writeOut = (text: string): void => void process.stdout.write(forTerminal(text))
 
-/** Writes to stderr, and adds no newline, for progress and for questions. */
-export const writeErr = (text: string): void => void process.stderr.write(forTerminal(text))
+/** Writes to stderr, and adds no newline. That stream has only prose, so its commands get the name of the program. */
+export const writeErr = (text: string): void =>
+  void process.stderr.write(forTerminal(withProgramName(text, process.env)))
 
 const asLines = (text: string): string => (text.endsWith('\n') ? text : `${text}\n`)
 

@@ -1,14 +1,15 @@
 // The advice that error messages give about a testnet on this machine: which command to run, and which data it deletes.
 // Pure.
+import { suggest } from '../foundation/text/command-line.ts'
 
 import type { LocalTestnet } from './state/testnets.ts'
 
 /** Returns the advice to run `trellis down`, which always says whether that deletes data. */
 export const downAdvice = (testnet: string, isAttached = false): string =>
-  `\`trellis down ${testnet}\` ${isAttached ? 'detaches, and deletes no node' : 'deletes it with its data'}`
+  `${suggest`down ${testnet}`} ${isAttached ? 'detaches, and deletes no node' : 'deletes it with its data'}`
 
 export const upAdvice = ({ file, name }: { readonly file: string; readonly name: string }): string =>
-  `\`trellis up ${file} --name ${name}\` starts it again with its data`
+  `${suggest`up ${file} --name ${name}`} starts it again with its data`
 
 /** Returns why a testnet has ended although nobody asked for that, or undefined if it runs or was taken down. */
 export function lossText({ name, standing, record }: LocalTestnet): string | undefined {
@@ -22,8 +23,7 @@ export const needsWipe = (reason: string): boolean =>
 
 /** Returns advice for a node that cannot run or work, for this reason. */
 export function restartAdvice(testnet: string, node: string, reason = ''): string {
-  const command = `trellis restart ${testnet} ${node}`
   return needsWipe(reason)
-    ? `\`${command} --wipe\` deletes its data, and it synchronises again`
-    : `\`${command}\` starts it again`
+    ? `${suggest`restart ${testnet} ${node} --wipe`} deletes its data, and it synchronises again`
+    : `${suggest`restart ${testnet} ${node}`} starts it again`
 }

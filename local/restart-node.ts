@@ -1,6 +1,7 @@
 // `trellis restart`: restarts one node of a running testnet, with or without its data.
 import type { Testnet } from '../api/testnet/testnet.ts'
 import { pause } from '../foundation/async/pause.ts'
+import { suggest } from '../foundation/text/command-line.ts'
 import { restartAdvice, upAdvice } from './advice.ts'
 import { LocalError } from './errors.ts'
 import { readyTimeoutMs } from './start/ready-timeout.ts'
@@ -41,7 +42,7 @@ export async function restartNode(
     throw new LocalError(
       'experiment-running',
       `experiment ${running.experiment} runs on testnet ${name}, and a restart would invalidate its result`,
-      `wait for it, end it with \`trellis chaos abort ${name}\`, or add --force`,
+      `wait for it, end it with ${suggest`chaos abort ${name}`}, or add --force`,
     )
   await controlNode(folder, node, 'restart', { wipe, byHand: true })
   await awaitReady(testnet, node, signal)
@@ -70,7 +71,7 @@ export async function awaitReady(
       throw new LocalError(
         'not-ready',
         `${state}, ${withinMs / 1_000} s after its restart`,
-        `see \`trellis logs ${name} ${node}\``,
+        `see ${suggest`logs ${name} ${node}`}`,
       )
     await pause(POLL_EVERY_MS)
   }

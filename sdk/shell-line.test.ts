@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
-import { runShellLine, shellLine } from './shell-line.ts'
+import { shellLine } from '../foundation/text/command-line.ts'
+import { runShellLine } from './shell-line.ts'
 
 test('the error of a command that crashed quotes its message, not the end of its stack', async () => {
   const line = shellLine(process.execPath, '--eval', 'throw new Error(["no", "such", "machine"].join(" "))')

@@ -3,9 +3,9 @@
 import { join } from 'node:path'
 import { type Command, Option } from 'commander'
 import { packageFolder } from '../../foundation/package-folder.ts'
+import { suggest } from '../../foundation/text/command-line.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
 import type { SetExit } from '../exit-codes.ts'
-import { pastableCommand } from '../pastable-command.ts'
 import type { Terminal } from '../terminal.ts'
 import { chaosRun } from './chaos/run.ts'
 
@@ -29,6 +29,6 @@ export function addDemo(program: Command, terminal: Terminal, setExit: SetExit):
 async function demo(options: DemoOptions, terminal: Terminal, setExit: SetExit): Promise<void> {
   terminal.err('demo: a testnet, an experiment on it, and the verdict; Ctrl-C takes everything down')
   const ended = await chaosRun(options.experiment, { on: options.testnet }, terminal, setExit)
-  const next = pastableCommand(terminal, 'up', shownPath(options.testnet), '--detach')
-  if (ended) terminal.err(`next: \`${next}\` starts a testnet that keeps running`)
+  const next = suggest`up ${shownPath(options.testnet)} --detach`
+  if (ended) terminal.err(`next: ${next} starts a testnet that keeps running`)
 }

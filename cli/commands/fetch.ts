@@ -12,6 +12,7 @@ import {
 import { clients, releaseOf } from '../../clients/families/presets.ts'
 import { releasedPrograms } from '../../clients/families/specs.ts'
 import type { GoPreset } from '../../clients/presets/client.ts'
+import { suggest } from '../../foundation/text/command-line.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
@@ -47,7 +48,7 @@ function moduleOf(name: Fetched, version: string | undefined): Pick<GoPreset, 'p
     throw new UsageError(`${name} needs a version`, 'run `trellis fetch etcd v3.5.21`, for example')
   if (!version) return clients[name]
   const why = `${clients[name].program} is part of Trellis and has no other versions`
-  throw new UsageError(why, `run \`trellis fetch ${name}\``)
+  throw new UsageError(why, `run ${suggest`fetch ${name}`}`)
 }
 
 async function fetchClient(name: Fetched, version: string | undefined, terminal: Terminal): Promise<void> {

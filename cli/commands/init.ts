@@ -7,10 +7,10 @@ import { isPresetFile, presetNames } from '../../api/testnet/protocols.ts'
 import { clients } from '../../clients/families/presets.ts'
 import { presetFileSpecs } from '../../clients/families/specs.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
+import { commandTag } from '../../foundation/text/command-line.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { consensusKinds, crashPromises } from '../../sdk/init/questions.ts'
 import { presetSends } from '../../sdk/presets.ts'
-import { shellLine } from '../../sdk/shell-line.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
 import { describeExisting, type ExistingOptions } from '../init/existing-nodes.ts'
 import {
@@ -20,6 +20,7 @@ import {
   type StarterClient,
   starterFiles,
 } from '../init/templates.ts'
+import { withProgramName } from '../program-name.ts'
 import type { Terminal } from '../terminal.ts'
 import { parseSeconds } from './numbers.ts'
 import { addPlaceOptions } from './place.ts'
@@ -89,7 +90,7 @@ export function addInit(program: Command, terminal: Terminal): void {
       [starterFiles.testnetSchema]: readSchema('testnet.json'),
       [starterFiles.experimentSchema]: readSchema('chaos-experiment.json'),
     })
-    terminal.out(describeNextSteps(folder, client, terminal.program))
+    terminal.out(withProgramName(describeNextSteps(folder, client, terminal.program), terminal.env))
   })
 }
 
@@ -98,7 +99,7 @@ async function initExisting(folder: string, options: ExistingOptions, terminal: 
   const file = join(folder, starterFiles.testnet)
   const { text, advice } = await describeExisting(folder, file, options, terminal)
   writeNewFiles(folder, { [starterFiles.testnet]: text })
-  terminal.out([`Wrote ${file}:\n`, text, advice].join('\n'))
+  terminal.out([`Wrote ${file}:\n`, text, withProgramName(advice, terminal.env)].join('\n'))
 }
 
 function refuseExisting(folder: string, names: readonly string[]): void {
@@ -128,18 +129,19 @@ function describeNextSteps(folder: string, client: StarterClient, program: strin
   const testnet = join(folder, starterFiles.testnet)
   const experiment = join(folder, starterFiles.experiment)
   const isFetched = client in clients
+  const command = commandTag(program)
   const commands = [
-    ...(isFetched ? [['fetch', client]] : []),
-    ...(client === 'exec' ? [['check', testnet]] : []),
-    ['up', testnet, '--detach'],
-    ['chaos', 'run', experiment],
-    ['down', STARTER_NAME],
+    ...(isFetched ? [command`fetch ${client}`] : []),
+    ...(client === 'exec' ? [command`check ${testnet}`] : []),
+    command`up ${testnet} --detach`,
+    command`chaos run ${experiment}`,
+    command`down ${STARTER_NAME}`,
   ]
   const lead = leadOfNextSteps(client, testnet)
   return [
     `Wrote ${testnet} and ${experiment}, and their schemas for your editor.`,
     lead,
-    ...commands.map(words => `  ${program} ${shellLine(...words)}`),
+    ...commands.map(line => `  ${line}`),
   ].join('\n')
 }
 

@@ -12,6 +12,7 @@ import type { InstallOptions, InstallOutput } from '../../sdk/install/install-op
 import { isInPath, runShellLine } from '../../sdk/shell-line.ts'
 import { shownPath } from '../../sdk/shown-path.ts'
 import { interruptible } from '../interruptible.ts'
+import { withProgramName } from '../program-name.ts'
 import type { ProgressDisplay } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
 import { parseSeconds } from './numbers.ts'
@@ -76,7 +77,8 @@ async function install(options: InstallOptions, terminal: Terminal): Promise<voi
     progress.clear()
     if (options.dryRun) return
     const example = shownPath(join(packageFolder(), 'examples/quickstart.yaml'))
-    terminal.out(`the operator is ready; start a testnet with ${cluster.command(`up ${example}`)}`)
+    const next = withProgramName(cluster.suggest`up ${example}`, terminal.env)
+    terminal.out(`the operator is ready; start a testnet with ${next}`)
   })
 }
 

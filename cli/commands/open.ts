@@ -1,6 +1,7 @@
 // Defines `trellis open`, which serves the page of a testnet on loopback and opens it in the browser.
 import { once } from 'node:events'
 import { type Command, InvalidArgumentError, Option } from 'commander'
+import { suggest } from '../../foundation/text/command-line.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import { chooseTransport, type PageTransport, pageTransports } from '../../sdk/watch/page-transport.ts'
@@ -45,7 +46,7 @@ export async function openTestnet(
     if (testnet === undefined)
       throw new UsageError(
         `no testnet runs ${cluster?.place ?? 'on this machine'}, or more than one`,
-        `start one, or name one of those that ${cluster?.command('status') ?? '`trellis status`'} lists`,
+        `start one, or name one of those that ${(cluster?.suggest ?? suggest)`status`} lists`,
       )
     const transport = chooseTransport(driver.browsers?.transports(testnet) ?? [], options.transport)
     const server = await servePage({ driver, testnet, readonly, transport }, port)

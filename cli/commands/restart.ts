@@ -1,6 +1,7 @@
 // Defines `trellis restart`, which restarts one node, with or without its data.
 
 import type { Command } from 'commander'
+import { suggest } from '../../foundation/text/command-line.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import type { Terminal } from '../terminal.ts'
 import { addPlaceOptions, callDriver, type PlaceOptions, resolveNodeArguments } from './place.ts'
@@ -37,11 +38,8 @@ async function restart(
     if (node === undefined) {
       // This call throws a more precise error if the name is neither a testnet nor a node.
       await driver.nodes(testnet)
-      const nodes = `nodes${testnet ? ` ${testnet}` : ''}`
-      throw new UsageError(
-        'no node is named',
-        `add one; ${cluster?.command(nodes) ?? `\`trellis ${nodes}\``} lists them`,
-      )
+      const nodes = (cluster?.suggest ?? suggest)`nodes ${testnet ?? []}`
+      throw new UsageError('no node is named', `add one; ${nodes} lists them`)
     }
     return { node, ...(await driver.restart({ testnet, node, wipe, force }, onProgress, stop)) }
   })

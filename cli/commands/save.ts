@@ -2,7 +2,8 @@
 // file.
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
-import { shellLine } from '../../sdk/shell-line.ts'
+import { suggest } from '../../foundation/text/command-line.ts'
+import { withProgramName } from '../program-name.ts'
 import type { Terminal } from '../terminal.ts'
 import { callDriver } from './place.ts'
 
@@ -18,7 +19,10 @@ export function addSave(program: Command, terminal: Terminal): void {
         driver.save({ name, path: resolve(file) }, onProgress, stop),
       )
       terminal.out(
-        `${name} is saved at height ${height}; \`${shellLine('trellis', 'up', '--from', file)}\` starts from there`,
+        withProgramName(
+          `${name} is saved at height ${height}; ${suggest`up --from ${file}`} starts from there`,
+          terminal.env,
+        ),
       )
     })
 }

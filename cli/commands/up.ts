@@ -3,6 +3,7 @@
 
 import { type Command, Option } from 'commander'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
+import { suggest } from '../../foundation/text/command-line.ts'
 import { readTestnetFile, renameTestnet } from '../../sdk/documents.ts'
 import type { StartedTestnet } from '../../sdk/driver.ts'
 import { UsageError } from '../../sdk/errors.ts'
@@ -64,14 +65,14 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
   const document = saved ? { testnet: renameTestnet(saved, options.name) } : readTestnetFile(file, options.name)
   const { name } = document.testnet.metadata
   const cluster = chosen?.withNamespaceOf(document.testnet)
-  const command = (words: string): string => cluster?.command(words) ?? `\`trellis ${words}\``
+  const command = cluster?.suggest ?? suggest
   const world = chosenWorld({ cluster })
   if (from) assertAble('save', document.testnet, world)
   const onlyAttaches = !canAt(document.testnet, 'supervisor', world)
   const words = onlyAttaches
-    ? { up: 'is attached', down: 'is detached', ends: `${command(`down ${name}`)} detaches, and deletes no node` }
-    : { up: 'runs', down: 'is down', ends: `${command(`down ${name}`)} deletes it with its data` }
-  const next = `${command(`status ${name}`)} shows its status, ${words.ends}`
+    ? { up: 'is attached', down: 'is detached', ends: `${command`down ${name}`} detaches, and deletes no node` }
+    : { up: 'runs', down: 'is down', ends: `${command`down ${name}`} deletes it with its data` }
+  const next = `${command`status ${name}`} shows its status, ${words.ends}`
   const lifetime = detach || cluster ? 'detached' : 'foreground'
   const driver = await driverOf(cluster, terminal)
   const progress = stderrProgress(terminal.live)
@@ -97,7 +98,7 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
       progress.clear()
       if (testnet.others) terminal.out(`${name}:`)
       terminal.out(nodeTable(access.nodes, { wide: false, columns: terminal.columns, paint: terminal.paint }))
-      const usage = [...accessLines(access, command(`env ${name}`)), ...(stored ? exposureLines(stored) : [])]
+      const usage = [...accessLines(access, command`env ${name}`), ...(stored ? exposureLines(stored) : [])]
       for (const line of [...(isSuspended ? [] : usage), ...notes]) terminal.err(line)
       if (local && nodeTroubles(name, access.nodes).length > 0) setExit(exitCode.failed)
     }
@@ -105,7 +106,7 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
     if (testnet.others) terminal.err(`the other testnets of the file end with ${name}`)
     if (!local || detach) terminal.err(`${name} ${isSuspended ? 'is suspended' : words.up}; ${next}`)
     else {
-      terminal.err(`${name} ${words.up} until Ctrl-C; \`trellis status ${name}\` in another terminal shows its status`)
+      terminal.err(`${name} ${words.up} until Ctrl-C; ${suggest`status ${name}`} in another terminal shows its status`)
       // The testnet keeps running when its page cannot be served.
       if (options.open)
         openTestnet(name, {}, terminal, ended.signal).catch(error =>

@@ -2,12 +2,12 @@
 // running.
 import { existsSync } from 'node:fs'
 import { ATTACH_ALLOWED, ATTACH_LABEL } from '../../api/cluster/pod-members.ts'
+import { commandTag } from '../../foundation/text/command-line.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { InterruptedError, UsageError } from '../../sdk/errors.ts'
 import type { DescribedSource } from '../../sdk/init/init.ts'
 import type { Asker, InitAnswers } from '../../sdk/init/questions.ts'
 import type { NodeSelection, NodeSource } from '../../sdk/init/source.ts'
-import { shellLine } from '../../sdk/shell-line.ts'
 import { clusterOf, type PlaceOptions } from '../commands/place.ts'
 import { interruptible } from '../interruptible.ts'
 import type { ProgressDisplay } from '../progress.ts'
@@ -106,16 +106,14 @@ function nextSteps(
   { program }: Terminal,
   cluster: Cluster | undefined,
 ): string[] {
-  const commandLine = (...words: string[]): string =>
-    cluster ? cluster.command(shellLine(...words)).replaceAll('`', '') : `${program} ${shellLine(...words)}`
-  const label = `kubectl label namespace ${cluster?.namespace} ${ATTACH_LABEL}=${ATTACH_ALLOWED}`
+  const command = commandTag(program, cluster?.flags)
   const experiment = largest?.nodeCount === 1 ? 'kill-all' : 'halves'
   const commands = [
-    ...(cluster ? [label] : []),
+    ...(cluster ? [cluster.kubectl`label namespace ${cluster.namespace} ${ATTACH_LABEL}=${ATTACH_ALLOWED}`] : []),
     // Nodes that are known only by URL cannot take a fault until their group has commands.
-    ...(kind === 'urls' || (!isComplete && !cluster) ? [commandLine('check', file)] : []),
-    ...(kind === 'urls' ? [] : [commandLine('chaos', 'run', experiment, '--on', file)]),
+    ...(kind === 'urls' || (!isComplete && !cluster) ? [command`check ${file}`] : []),
+    ...(kind === 'urls' ? [] : [command`chaos run ${experiment} --on ${file}`]),
   ]
   const lead = isComplete ? 'Read the lines that are marked as guessed' : 'Complete the lines that are marked FILL IN'
-  return [`${lead}, and then run:`, ...commands.map(command => `  ${command}`)]
+  return [`${lead}, and then run:`, ...commands.map(line => `  ${line}`)]
 }

@@ -3,9 +3,9 @@
 import { environmentAt } from '../../api/access.ts'
 import type { TestnetStatus } from '../../api/cluster/status.ts'
 import { isService } from '../../api/testnet/roles.ts'
+import { shellLine } from '../../foundation/text/command-line.ts'
 import { oneLine } from '../../foundation/text/printable.ts'
 import { defaultNode, type TestnetAccess } from '../../sdk/model/access.ts'
-import { shellLine } from '../../sdk/shell-line.ts'
 
 /** Returns a few lines that show one node and one account. They refer to `envCommand`, which prints all of them. */
 export function accessLines(access: TestnetAccess, envCommand: string): string[] {

@@ -17,6 +17,7 @@ import { parseExactJson, withLargeAsText } from '../../foundation/json/exact-jso
 import { tryParseJson } from '../../foundation/json/json.ts'
 import type { Exec } from '../../foundation/process/exec.ts'
 import { required } from '../../foundation/required.ts'
+import { suggest } from '../../foundation/text/command-line.ts'
 import { requestErrorText } from '../generic/api-requests.ts'
 import { shownJson } from '../observer/json-request.ts'
 import { bridgeOutput } from './bridge-output.ts'
@@ -42,7 +43,7 @@ export function describedRoute(bridge: BridgeSettings & Pick<BridgeRoute, 'from'
     const unknown = findUnknownVariable(fields, variables)
     if (!unknown) return fillFirst(fields, variables)
     throw new Error(
-      `\`${field}\` contains {${unknown}}, which \`trellis env ${variables.TRELLIS_TESTNET}\` does not have`,
+      `\`${field}\` contains {${unknown}}, which ${suggest`env ${variables.TRELLIS_TESTNET ?? []}`} does not have`,
     )
   }
   /** Runs the command or sends the request of `field`, and returns the answer. */

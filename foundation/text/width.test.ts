@@ -8,3 +8,6 @@ test.each([
   ['on miner-3 again', ['on miner-3', 'again']],
   ['see issue 12 https://a.b/c', ['see issue 12', 'https://a.b/c']],
 ])('keeps a number with its unit, and with nothing else: %s', (text, lines) => expect(wrap(text, 13)).toEqual(lines))
+
+test('a line does not break within a short command', () =>
+  expect(wrap('see with `trellis status` why', 18)).toEqual(['see with', '`trellis status`', 'why']))

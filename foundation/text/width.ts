@@ -42,9 +42,9 @@ export function cut(text: string, columns: number): string {
 
 /**
  * A line may break before a space, unless the space stands between a number and its unit, as in `5.3 s`, `80 %`
- * and `(8 nodes),`.
+ * and `(8 nodes),`. A short command of Trellis stays whole too, so that it can be pasted.
  */
-const LINE_BREAK = /(?<=\S)(?= )(?!(?<=(?:^|[ (])[\d.]*\d) (?:%|\p{L}{1,12})[),.:;]*(?: |$))/u
+const LINE_BREAK = /(?<=\S)(?= )(?<!`trellis[^`]{0,30})(?!(?<=(?:^|[ (])[\d.]*\d) (?:%|\p{L}{1,12})[),.:;]*(?: |$))/u
 
 /**
  * Breaks text between words into lines of `columns`; all but the first begin with `indent`. A longer word stays whole.

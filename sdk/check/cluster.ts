@@ -141,7 +141,7 @@ async function operatorRow(cluster: Cluster, env: NodeJS.ProcessEnv, signal: Abo
     missing(
       'operator',
       `${place} does not answer: ${why}`,
-      `see \`kubectl -n ${service.namespace} get pods\` and their logs`,
+      `see \`${cluster.kubectl`-n ${service.namespace} get pods`}\` and their logs`,
     ),
   ]
 }
@@ -177,14 +177,14 @@ async function agentRow(cluster: Cluster, signal: AbortSignal): Promise<CheckRow
   return [agents.isReady ? ok(name, agents.state) : without(name, agents.state, agents.fix)]
 }
 
-async function namespaceRow({ api, namespace }: Cluster, signal: AbortSignal): Promise<CheckRow[]> {
+async function namespaceRow({ api, namespace, kubectl }: Cluster, signal: AbortSignal): Promise<CheckRow[]> {
   const name = `namespace ${namespace}`
   try {
     await api.get(resources.namespaces, { name: namespace }, signal)
     return [ok(name, 'exists')]
   } catch (error) {
     if (error instanceof ApiError && error.status === 404)
-      return [missing(name, 'does not exist', `kubectl create namespace ${namespace}`)]
+      return [missing(name, 'does not exist', kubectl`create namespace ${namespace}`)]
     throw error
   }
 }

@@ -9,6 +9,7 @@ import { presetFileSpecs } from '../../clients/families/specs.ts'
 import type { GoPreset } from '../../clients/presets/client.ts'
 import { packageFolder } from '../../foundation/package-folder.ts'
 import { builtProgram } from '../../foundation/programs/cache-folder.ts'
+import { suggest } from '../../foundation/text/command-line.ts'
 import { isOlder } from '../../foundation/text/versions.ts'
 import { whyNoRelays } from '../../local/network/choice.ts'
 import type { Obstacle } from '../../local/network/support.ts'
@@ -31,7 +32,7 @@ export function presetRows(env: NodeJS.ProcessEnv, obstacle: Obstacle | undefine
   const go = isInPath('go', env) ? '' : 'install Go (https://go.dev/dl), then '
   const built = clientNames.map(name => {
     const { program, module, oldest } = clients[name]
-    const fetch = `${go}run \`trellis fetch ${name}\` (${module.takes})`
+    const fetch = `${go}run ${suggest`fetch ${name}`} (${module.takes})`
     const inPath = findInPath(program, env)
     const unfit = inPath && oldest && whyUnfit(inPath, oldest, env)
     if (unfit) return without(name, unfit, `install ${oldest.version} or later; or remove it from PATH, and ${fetch}`)

@@ -56,7 +56,7 @@ export async function applyTestnet(
   if (before?.metadata.deletionTimestamp)
     throw new UsageError(
       `testnet ${metadata.name} ${cluster.place} is being deleted with its data`,
-      `${cluster.command(`down ${metadata.name}`)} waits until it is deleted`,
+      `${cluster.suggest`down ${metadata.name}`} waits until it is deleted`,
     )
   const testnet = await applyStored(cluster, testnets, { metadata, spec }, { force, dryRun }, signal)
   if (before === undefined) return { testnet, applied: 'created' }
@@ -102,7 +102,7 @@ export async function waitReady(
   const { name, uid, generation = 0 } = applied.metadata
   const timeoutMs = givenMs ?? clusterReadyMs(applied)
   const started = performance.now()
-  const down = `${cluster.command(`down ${name}`)} ${selectsPods(applied.spec as Testnet['spec']) ? 'detaches' : 'deletes it with its data'}`
+  const down = `${cluster.suggest`down ${name}`} ${selectsPods(applied.spec as Testnet['spec']) ? 'detaches' : 'deletes it with its data'}`
   let last = applied
   let workedAt = started
   for (;;) {
@@ -121,7 +121,7 @@ export async function waitReady(
     if (!isBroken) workedAt = performance.now()
     if (performance.now() - started > timeoutMs || performance.now() - workedAt > toleratedMs) {
       const problem = `${name} is not ready after ${Math.round(Math.min(timeoutMs, performance.now() - started) / 1_000)} s: ${line}`
-      const fix = `it keeps running without this command; ${cluster.command(`status ${name}`)} shows its status, ${down}`
+      const fix = `it keeps running without this command; ${cluster.suggest`status ${name}`} shows its status, ${down}`
       throw isBroken ? new UsageError(problem, fix, 'not-ready') : new SlowStartError(problem, fix)
     }
     await pause(POLL_EVERY_MS, signal)
@@ -170,7 +170,7 @@ async function assertNamespace(cluster: Cluster, signal: AbortSignal): Promise<v
     if (error.status === 404)
       throw new UsageError(
         `there is no namespace ${namespace} in the cluster of context ${context}`,
-        `create it with \`kubectl create namespace ${namespace}\`, or choose another one with -n`,
+        `create it with \`${cluster.kubectl`create namespace ${namespace}`}\`, or choose another one with -n`,
       )
     // Without permission to read namespaces the caller may still write into one.
     if (error.status !== 403) throw error

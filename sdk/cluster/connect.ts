@@ -4,6 +4,7 @@ import { homedir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js'
 import { nearestOf } from '../../api/parsing/explain.ts'
+import { type CommandTag, commandTag, inBackticks } from '../../foundation/text/command-line.ts'
 import { Api } from '../../operator/runtime/api.ts'
 import { Transport } from '../../operator/runtime/transport.ts'
 import { UsageError } from '../errors.ts'
@@ -31,10 +32,12 @@ export interface Cluster {
   readonly transport: Transport
   /** This is a phrase for messages, such as `in namespace default of context kind`. */
   readonly place: string
-  /**
-   * Formats a command for a message, in backticks and with this cluster's options: `trellis status small --context
-   * kind`.
-   */
+  /** These options make another command of Trellis select the same cluster and namespace. */
+  readonly flags: readonly string[]
+  /** Returns a command for a sentence, with those options: `trellis status small --context kind`. */
+  readonly suggest: CommandTag
+  /** Returns a command of kubectl with the options that select this cluster, but no namespace. */
+  readonly kubectl: CommandTag
   command(words: string): string
   /**
    * Returns this cluster with the namespace that the document names, if any. @throws UsageError if `-n` names another
@@ -75,6 +78,9 @@ export function connect(choice: ClusterChoice, program: string, env: NodeJS.Proc
     api,
     transport,
     place: `in namespace ${namespace} of context ${context}`,
+    flags,
+    suggest: inBackticks(commandTag(program, flags)),
+    kubectl: commandTag('kubectl', flagsOf({ ...choice, namespace: undefined }, 'kubectl')),
     command: words => `\`${[program, words, ...flags].join(' ')}\``,
     withNamespaceOf: ({ metadata: { namespace: written = namespace } }) => {
       if (written === namespace) return inNamespace(namespace, flags)

@@ -69,7 +69,7 @@ export function clusterDriver(
       if (isOver(experiment))
         throw new UsageError(
           `${name} has already ended: ${experiment.status?.phase}`,
-          `${cluster.command('chaos list')} lists running ones`,
+          `${cluster.suggest`chaos list`} lists running ones`,
         )
       const { status = {} } = await awaitAborted(cluster, experiment, onProgress, stop)
       return status.phase === 'Aborted' ? { name } : { name, ended: status }
@@ -87,7 +87,7 @@ export function clusterDriver(
           : [await chooseClusterTestnet(cluster, name, signal)]
       const [only, ...others] = found
       const place = allNamespaces ? `in the cluster of context ${cluster.context}` : cluster.place
-      if (!only) return { value: [], notes: [`no testnet runs ${place}; start one with ${cluster.command('up FILE')}`] }
+      if (!only) return { value: [], notes: [`no testnet runs ${place}; start one with ${cluster.suggest`up FILE`}`] }
       if (others.length > 0)
         return {
           value: found.map(each => ({
@@ -133,7 +133,7 @@ export function clusterDriver(
       if (experiment !== undefined)
         throw new UsageError(
           `experiment ${experiment} runs on testnet ${name}, and a restart would invalidate its result`,
-          `wait for it, end it with ${cluster.command(`chaos abort ${experiment}`)}, or add --force`,
+          `wait for it, end it with ${cluster.suggest`chaos abort ${experiment}`}, or add --force`,
         )
       await cluster.api.send({ method: 'DELETE', path: objectPath(resources.pods, found.pod.metadata), signal: stop })
       return { pod: found.pod.metadata.name }

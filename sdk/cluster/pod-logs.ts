@@ -232,7 +232,7 @@ async function chosenPods(
   )
   throw new UsageError(
     `${name} has no pod for node ${node}`,
-    nearest ? `did you mean ${nearest}?` : `see ${cluster.command(`nodes ${name}`)}`,
+    nearest ? `did you mean ${nearest}?` : `see ${cluster.suggest`nodes ${name}`}`,
   )
 }
 

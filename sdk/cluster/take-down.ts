@@ -39,12 +39,12 @@ export async function takeDownTestnet(
     if (signal.aborted)
       throw new InterruptedError(
         `${what}`,
-        `the deletion continues without this command; \`kubectl get pods -n ${namespace}\` shows it`,
+        `the deletion continues without this command; \`${cluster.kubectl`get pods -n ${namespace ?? cluster.namespace}`}\` shows it`,
       )
     if (performance.now() > deadline)
       throw new UsageError(
         `${what} after ${timeoutMs / 1_000} s`,
-        `\`kubectl describe pods -n ${namespace} -l trellis.dev/testnet=${name}\` says why`,
+        `\`${cluster.kubectl`describe pods -n ${namespace ?? cluster.namespace} -l trellis.dev/testnet=${name}`}\` says why`,
       )
     await pause(POLL_EVERY_MS, signal)
   }

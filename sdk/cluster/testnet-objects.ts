@@ -5,6 +5,7 @@ import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { joinTestnets, linkedTestnets } from '../../api/testnet/several-testnets.ts'
 import { testnetDocument } from '../../api/testnet/testnet.ts'
 import { milliseconds } from '../../api/values/units.ts'
+import { suggest } from '../../foundation/text/command-line.ts'
 import { ApiError, ifFound, isConflict, isNotFound } from '../../operator/runtime/api-error.ts'
 import type { ApiResource, KubeObject } from '../../operator/runtime/resource.ts'
 import { objectPath } from '../../operator/runtime/resource.ts'
@@ -13,8 +14,6 @@ import { checkStored, testnets } from '../../operator/testnet/stored-testnet.ts'
 import type { StoredTestnet } from '../../operator/testnet/world.ts'
 import { UsageError } from '../errors.ts'
 import type { TestnetUnderTest } from '../experiment-plan.ts'
-import { PROGRAM } from '../program-names.ts'
-import { shellLine } from '../shell-line.ts'
 import type { Cluster } from './connect.ts'
 
 /** Everything that this command applies has this field manager. */
@@ -24,7 +23,7 @@ const PAGE_SIZE = 500
 const MAX_LISTED = 20_000
 
 export const installHint = ({ context }: Cluster, verb: 'install' | 'upgrade' = 'install'): string =>
-  `${verb} the operator: \`${PROGRAM} ${shellLine('install', '--context', context)}\``
+  `${verb} the operator: ${suggest`install --context ${context}`}`
 
 /** Lists all objects of a kind, page by page. @throws ApiError, ConnectionError */
 export async function listAll<T extends KubeObject>(
@@ -74,7 +73,7 @@ export async function chooseClusterTestnet(
     const have = names.length === 0 ? 'there is none' : `known: ${names.slice(0, 8).join(', ')}`
     throw new UsageError(
       `there is no testnet ${name} ${cluster.place} (${have})`,
-      nearest ? `did you mean ${nearest}?` : `${cluster.command('status -A')} lists all namespaces`,
+      nearest ? `did you mean ${nearest}?` : `${cluster.suggest`status -A`} lists all namespaces`,
       'not-found',
     )
   }
@@ -82,7 +81,7 @@ export async function chooseClusterTestnet(
   if (!only)
     throw new UsageError(
       `there is no testnet ${cluster.place}`,
-      `start one with ${cluster.command('up FILE')}, or choose a namespace with -n`,
+      `start one with ${cluster.suggest`up FILE`}, or choose a namespace with -n`,
     )
   if (others.length > 0)
     throw new UsageError(`there are ${names.length} testnets: ${names.slice(0, 8).join(', ')}`, 'name one of them')

@@ -9,7 +9,6 @@ import { checkAbilities } from '../../chaos/experiment/obstacles.ts'
 import { type ChaosExperiment, experimentSchema, experimentSpecSchema } from '../../chaos/experiment/schema.ts'
 import type { WrittenExperiment } from '../../chaos/explore/candidate.ts'
 import { limitsFor } from '../../chaos/model/limits.ts'
-import { required } from '../../foundation/required.ts'
 import { chosenWorld } from '../../testnet/experiments/abilities.ts'
 import { plannedFacts } from '../../testnet/experiments/facts.ts'
 import { experimentOn } from '../../testnet/experiments/heal-time.ts'
@@ -23,7 +22,6 @@ import type { CommonSettings, SearchedTestnet } from './settings.ts'
 
 /** The limits are written as an experiment that need not name a testnet or have faults. */
 const limitsKind: Kind<unknown> = {
-  hint: required(experimentKind.hint, 'the hint for experiments'),
   kind: experimentKind.kind,
   schema: experimentSchema.extend({ spec: experimentSpecSchema.partial({ testnet: true, faults: true }) }),
 }

@@ -28,7 +28,7 @@ export async function clusterAgents(cluster: Cluster, signal: AbortSignal): Prom
   return {
     isReady: (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0) && wanted > 0 && ready === wanted,
     state: `run on ${ready} of ${wanted} machines`,
-    fix: `see \`kubectl -n ${metadata.namespace} describe daemonset,pods\``,
+    fix: `see \`${cluster.kubectl`-n ${metadata.namespace ?? cluster.namespace} describe daemonset,pods`}\``,
   }
 }
 

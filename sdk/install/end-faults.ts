@@ -120,7 +120,7 @@ async function abort(cluster: Cluster, experiment: StoredExperiment, output: Out
     output.print(`aborted the running experiment ${namespace}/${name}`)
   } catch (error) {
     if (signal.aborted || !(error instanceof UsageError || isRefusal(error))) throw error
-    const fix = `\`kubectl -n ${namespace} delete chaosexperiment ${name}\` ends it`
+    const fix = `\`${cluster.kubectl`-n ${namespace ?? cluster.namespace} delete chaosexperiment ${name}`}\` ends it`
     output.print(`the experiment ${namespace}/${name} may still run (${(error as Error).message}); ${fix}`)
   }
 }

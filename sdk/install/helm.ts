@@ -1,6 +1,5 @@
 // Builds the Helm command lines for the operator's release.
-
-import { shellLine } from '../shell-line.ts'
+import { shellLine } from '../../foundation/text/command-line.ts'
 
 export const RELEASE = 'trellis'
 export const INSTALL_NAMESPACE = 'trellis-system'

@@ -1,6 +1,6 @@
 // Decides how images get into a cluster. They are pushed to a registry, or loaded into its machines by the tool that
 // created the cluster.
-import { shellLine } from '../shell-line.ts'
+import { shellLine } from '../../foundation/text/command-line.ts'
 
 export interface Image {
   /** This is a name such as `trellis-node:0.1.0`. */

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { commandTag } from '../../foundation/text/command-line.ts'
 import type { Pod } from '../../operator/runtime/resource.ts'
 import { type Deployment, type OperatorObjects, operatorState } from './operator-start.ts'
 
@@ -23,7 +24,11 @@ const pod = (container: object, status: object = {}): Pod => ({
 })
 const waiting = (reason: string, message?: string) => ({ state: { waiting: { reason, message } } })
 const stateOf = (objects: Partial<OperatorObjects>) =>
-  operatorState({ deployment: deployment({ availableReplicas: 0 }), pods: [], warnings: [], ...objects }, now)
+  operatorState(
+    { deployment: deployment({ availableReplicas: 0 }), pods: [], warnings: [], ...objects },
+    now,
+    commandTag('kubectl', ['--context', 'my lab']),
+  )
 
 test('is ready when all pods are available', () => {
   expect(stateOf({ deployment: deployment() })).toEqual({ isReady: true })
@@ -56,7 +61,7 @@ test.each<[string, Partial<OperatorObjects>, RegExp, RegExp]>([
     'a container that crashes',
     { pods: [pod({ ...waiting('CrashLoopBackOff'), restartCount: 1, lastState: { terminated: { exitCode: 3 } } })] },
     /ends with exit code 3/,
-    /^see `kubectl -n trellis-system logs trellis-operator-1`$/,
+    /^see `kubectl -n trellis-system logs trellis-operator-1 --context 'my lab'`$/,
   ],
   [
     'a pod that no machine can run',

@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises'
 import type { V1Deployment } from '@kubernetes/client-node'
+import type { CommandTag } from '../../foundation/text/command-line.ts'
 import { isPassing } from '../../operator/runtime/api-error.ts'
 import { type Event, type Json, type Pod, resource, resources } from '../../operator/runtime/resource.ts'
 import { madeAt } from '../../operator/testnet/observing/pods.ts'
@@ -42,7 +43,11 @@ const fixes: Partial<Readonly<Record<CauseReason, string>>> = {
 }
 
 /** Derives from its objects whether the program is ready, and if not, why. `now` is in epoch milliseconds. */
-export function operatorState({ deployment, pods, warnings }: OperatorObjects, now: number): OperatorState {
+export function operatorState(
+  { deployment, pods, warnings }: OperatorObjects,
+  now: number,
+  kubectl: CommandTag,
+): OperatorState {
   if (!deployment) return { isReady: false }
   const { metadata, spec, status = {} } = deployment
   const wanted = spec?.replicas ?? 1
@@ -64,8 +69,8 @@ export function operatorState({ deployment, pods, warnings }: OperatorObjects, n
   const [first] = findingsByPod({ pods: current, claims: [], warnings, lostMachines: new Map() }, now)
   if (!first) return { isReady: false }
   const [pod, { reason, what }] = first
-  const command = reason === 'CrashLoop' || reason === 'ProbeFailing' ? 'logs' : 'describe pod'
-  const fix = fixes[reason] ?? `see \`kubectl -n ${metadata.namespace} ${command} ${pod}\``
+  const command = reason === 'CrashLoop' || reason === 'ProbeFailing' ? ['logs'] : ['describe', 'pod']
+  const fix = fixes[reason] ?? `see \`${kubectl`-n ${metadata.namespace ?? 'default'} ${command} ${pod}`}\``
   return { isReady: false, problem: { what: `pod ${pod}: ${what}`, fix } }
 }
 
@@ -95,7 +100,10 @@ export async function waitForOperator(
     const state = await poll(cluster, namespace, `${label},app.kubernetes.io/instance=${release}`, signal)
     if (state.isReady) return state.deployment
     const now = performance.now()
-    const { what, fix } = state.problem ?? { what: 'it is starting', fix: `see \`kubectl -n ${namespace} get pods\`` }
+    const { what, fix } = state.problem ?? {
+      what: 'it is starting',
+      fix: `see \`${cluster.kubectl`-n ${namespace} get pods`}\``,
+    }
     problemSince = state.problem ? Math.min(problemSince, now) : Number.POSITIVE_INFINITY
     onProgress(`waiting for ${program}: ${what}`)
     if (now - problemSince > patienceMs) throw new UsageError(`${program} does not start: ${what}`, fix)
@@ -118,7 +126,7 @@ async function poll(
       listAll(cluster, resources.events, { namespace }, signal),
     ])
     const warnings = events.filter(({ type }) => type === 'Warning')
-    return { ...operatorState({ deployment, pods, warnings }, Date.now()), deployment }
+    return { ...operatorState({ deployment, pods, warnings }, Date.now(), cluster.kubectl), deployment }
   } catch (error) {
     signal.throwIfAborted()
     // A restart of the server does not end the wait; the timeout does.

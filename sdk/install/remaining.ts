@@ -1,10 +1,10 @@
 // Tells the user what stays in a cluster after the operator is removed, and how to delete it.
 
+import { shellLine } from '../../foundation/text/command-line.ts'
 import { isRefusal } from '../../operator/runtime/api-error.ts'
 import type { Cluster } from '../cluster/connect.ts'
 import { listClusterTestnets } from '../cluster/testnet-objects.ts'
 import { UsageError } from '../errors.ts'
-import { shellLine } from '../shell-line.ts'
 
 const definitions = ['testnets.trellis.dev', 'chaosexperiments.trellis.dev']
 

@@ -16,6 +16,7 @@ import { builtProgram } from '../../foundation/programs/cache-folder.ts'
 import type { GoModule } from '../../foundation/programs/go-tool.ts'
 import { withNode } from '../../foundation/programs/node-command.ts'
 import { required } from '../../foundation/required.ts'
+import { suggest } from '../../foundation/text/command-line.ts'
 import { nodeProgram } from '../../local/start/program.ts'
 import type { ProvisionOptions } from '../../local/start/provision.ts'
 import { absoluteWord, isRelativeWord } from '../../local/start/relative-words.ts'
@@ -161,7 +162,7 @@ export const programsOf = (
     throw new UsageError(
       `${place}: ${program} is not in PATH`,
       preset
-        ? `\`trellis fetch ${preset.name}\` builds it once for this machine`
+        ? `${suggest`fetch ${preset.name}`} builds it once for this machine`
         : 'install it, or write its path, such as `./build/chaind`',
     )
   }

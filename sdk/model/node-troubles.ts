@@ -1,4 +1,6 @@
 // Formats messages about nodes on this machine that cannot run, and how to restart them.
+
+import { suggest } from '../../foundation/text/command-line.ts'
 import { plural } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { restartAdvice } from '../../local/advice.ts'
@@ -27,7 +29,7 @@ export function nodeTroubles(testnet: string, nodes: readonly NodeState[], lacks
   })
   const rest = [...byReason.values()].slice(MAX_SHOWN).flat().length
   const shown = all.slice(0, MAX_SHOWN)
-  return rest > 0 ? [...shown, `${plural(rest, 'more node')} cannot run; see \`trellis nodes ${testnet}\``] : shown
+  return rest > 0 ? [...shown, `${plural(rest, 'more node')} cannot run; see ${suggest`nodes ${testnet}`}`] : shown
 }
 
 /**

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
 import { parse } from 'yaml'
 import { $, type ProcessOutput } from 'zx'
-import { shellLine } from '../../sdk/shell-line.ts'
+import { shellLine } from '../../foundation/text/command-line.ts'
 import { values } from './chart.ts'
 import { given } from './under-test.ts'
 

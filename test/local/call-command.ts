@@ -3,7 +3,7 @@ import pLimit from 'p-limit'
 import { vi } from 'vitest'
 import { main } from '../../cli/program.ts'
 import { plain } from '../../foundation/text/theme.ts'
-import type { CommandLine, Outcome } from './command-line.ts'
+import { type CommandLine, type Outcome, withLauncherInPath } from './command-line.ts'
 
 type Place = Pick<CommandLine, 'folder' | 'home'> & Partial<Pick<CommandLine, 'env'>>
 
@@ -17,7 +17,9 @@ async function call({ folder, home, env }: Place, args: readonly string[]): Prom
   const output = { stdout: '', stderr: '' }
   const asLine = (text: string): string => (text.endsWith('\n') ? text : `${text}\n`)
   const before = process.cwd()
+  const { PATH } = process.env
   process.chdir(folder)
+  process.env.PATH = withLauncherInPath(process.env).PATH
   // The progress display writes directly to stderr.
   const progress = vi.spyOn(process.stderr, 'write').mockImplementation(text => {
     output.stderr += text
@@ -46,5 +48,6 @@ async function call({ folder, home, env }: Place, args: readonly string[]): Prom
   } finally {
     progress.mockRestore()
     process.chdir(before)
+    process.env.PATH = PATH
   }
 }

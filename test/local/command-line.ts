@@ -51,6 +51,12 @@ export interface CommandLine {
   remove(): Promise<void>
 }
 
+/** With the launcher in PATH, messages call it `trellis`. */
+export const withLauncherInPath = (env: NodeJS.ProcessEnv, launcher = trellis): NodeJS.ProcessEnv => ({
+  ...env,
+  PATH: `${env.PATH}:${dirname(launcher)}`,
+})
+
 export function commandLine(env: NodeJS.ProcessEnv = {}, launcher = trellis): CommandLine {
   const { root, remove } = temporaryRoot()
   const home = join(root, 'state')
@@ -58,10 +64,11 @@ export function commandLine(env: NodeJS.ProcessEnv = {}, launcher = trellis): Co
   mkdirSync(folder)
   const start = (args: readonly string[], more: NodeJS.ProcessEnv = {}): Started => begin(launcher, args, more)
   const begin = (program: string, args: readonly string[], more: NodeJS.ProcessEnv = {}, detached = false): Started => {
+    const all = { ...process.env, TRELLIS_HOME: home, TRELLIS_NODE_PROGRAM: stub, NO_COLOR: '1', ...env, ...more }
     const child = spawn(program, args, {
       detached,
       cwd: folder,
-      env: { ...process.env, TRELLIS_HOME: home, TRELLIS_NODE_PROGRAM: stub, NO_COLOR: '1', ...env, ...more },
+      env: withLauncherInPath(all, launcher),
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     let stdout = ''

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { $, type Shell } from 'zx'
-import { shellLine } from '../../sdk/shell-line.ts'
+import { shellLine } from '../../foundation/text/command-line.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'trellis-install-cli-'))
 const project = join(folder, 'project')

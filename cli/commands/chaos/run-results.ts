@@ -4,17 +4,17 @@
 import type { ComparedRun } from '../../../api/results/verdict.ts'
 import { compare, valuesText } from '../../../chaos/report/comparison.ts'
 import { figureOf, resultWords } from '../../../chaos/report/outcome.ts'
-import { shellLine } from '../../../sdk/shell-line.ts'
+import { suggest } from '../../../foundation/text/command-line.ts'
 import { shownPath } from '../../../sdk/shown-path.ts'
 import { exitCode } from '../../exit-codes.ts'
 import type { Terminal } from '../../terminal.ts'
 import { reportCoverage, reportRun, reportSuiteResult } from './reports.ts'
 import type { RunsOutcome } from './run-loop.ts'
 import type { CommandPlan } from './run-plan.ts'
-import { type RunCommand, type RunOptions, suggestedCommand } from './run-setup.ts'
+import type { RunCommand } from './run-setup.ts'
 
 export function reportOutcome(command: RunCommand, plan: CommandPlan, outcome: RunsOutcome): void {
-  const { argument, options, terminal, setExit } = command
+  const { options, terminal, setExit } = command
   const { only, runs, pageLine, keptTestnet } = outcome
   if (only) reportRun(only, options, terminal, setExit)
   else if (runs.length === 0 && plan.runs.length > 0) {
@@ -26,15 +26,14 @@ export function reportOutcome(command: RunCommand, plan: CommandPlan, outcome: R
     reportCoverage(outcome.coverage, options, terminal)
     for (const line of folderLines(outcome, terminal)) terminal.err(line)
   }
-  if (options.seeds !== undefined) for (const line of replayLines(runs, argument, options, terminal)) terminal.err(line)
+  if (options.seeds !== undefined) for (const line of replayLines(runs, command)) terminal.err(line)
   if (keptTestnet) terminal.err(keptLine(keptTestnet, command))
 }
 
 /** Returns the line about a testnet that `--keep-running` has left running. */
 function keptLine(testnet: string, { cluster }: RunCommand): string {
-  const status = suggestedCommand(cluster, `status ${testnet}`)
-  const down = suggestedCommand(cluster, `down ${testnet}`)
-  return `${testnet} keeps running; ${status} shows its status, ${down} deletes it`
+  const command = cluster?.suggest ?? suggest
+  return `${testnet} keeps running; ${command`status ${testnet}`} shows its status, ${command`down ${testnet}`} deletes it`
 }
 
 /** Names the folder of each run that did not pass, and says where the others are. */
@@ -46,13 +45,12 @@ function folderLines({ folders }: RunsOutcome, { program }: Terminal): string[] 
 }
 
 /** Returns the commands that repeat the slowest run, and each run that did not pass. */
-function replayLines(
-  runs: readonly ComparedRun[],
-  file: string,
-  { on, simulated }: RunOptions,
-  { program }: Terminal,
-): string[] {
-  const command = `${program} chaos run ${shellLine(file, ...(on ? ['--on', on] : []))}${simulated ? ' --simulated' : ''}`
+function replayLines(runs: readonly ComparedRun[], { argument, options, cluster }: RunCommand): string[] {
+  const command = cluster?.suggest ?? suggest
+  const flags = [
+    ...(['on', 'from', 'for'] as const).flatMap(name => (options[name] ? [`--${name}`, options[name]] : [])),
+    ...(options.simulated ? ['--simulated'] : []),
+  ]
   const tookMs = ({ verdict }: ComparedRun): number => figureOf(verdict, 'healed', 'tookMs') ?? 0
   const [slowest] = runs.toSorted((a, b) => tookMs(b) - tookMs(a))
   return runs
@@ -61,6 +59,6 @@ function replayLines(
       const why = result === 'passed' ? 'the slowest to heal' : resultWords[result]
       // The command runs every combination of a matrix, so the line names this one.
       const which = Object.keys(combination).length > 0 ? ` with ${valuesText(combination)}` : ''
-      return `${why}${which}: \`${command} --seed ${shellLine(String(seed))}\``
+      return `${why}${which}: ${command`chaos run ${argument} ${flags} --seed ${String(seed)}`}`
     })
 }

@@ -100,10 +100,6 @@ export async function readRunSetup(argument: string, options: RunOptions, termin
   return { argument, file, isFolder, sources, experiment: document.parsed.value, on, start, cluster, operatorCluster }
 }
 
-/** Formats a command for a message: in backticks, and with the options that select the cluster. */
-export const suggestedCommand = (cluster: Cluster | undefined, words: string): string =>
-  cluster?.command(words) ?? `\`trellis ${words}\``
-
 /** Returns the option or the field that only the operator can carry out, if there is one. */
 export function whatNeedsOperator({ spec }: ChaosExperiment, { detach }: RunOptions): string | undefined {
   if (detach) return '--detach'

@@ -3,6 +3,7 @@
 // out, and run-results.ts reports them.
 
 import { isSeries } from '../../../chaos/experiment/schema.ts'
+import { suggest } from '../../../foundation/text/command-line.ts'
 import type { Cluster } from '../../../sdk/cluster/connect.ts'
 import type { RunDriver } from '../../../sdk/driver.ts'
 import { listenForInterrupts } from '../../../sdk/interrupts.ts'
@@ -15,7 +16,7 @@ import { driverOf } from '../place.ts'
 import { carryOutRuns } from './run-loop.ts'
 import { type CommandPlan, planCommand, warnBeforeRuns } from './run-plan.ts'
 import { reportOutcome } from './run-results.ts'
-import { type RunCommand, type RunOptions, readRunSetup, suggestedCommand } from './run-setup.ts'
+import { type RunCommand, type RunOptions, readRunSetup } from './run-setup.ts'
 
 /** Runs the command. Returns false if it was interrupted before there was a result. */
 export async function chaosRun(
@@ -40,7 +41,7 @@ export async function chaosRun(
   try {
     if (realDriver && options.keepRunning && typeof on === 'object') {
       const fix = (name: string): string =>
-        `delete it with ${suggestedCommand(cluster, `down ${name}`)}, or leave out --keep-running`
+        `delete it with ${(cluster?.suggest ?? suggest)`down ${name}`}, or leave out --keep-running`
       await assertFreeNames(realDriver, on, fix)
     }
     return await planAndRun({ ...setup, options, terminal, setExit, driver, progress, display, stop, force })

@@ -81,7 +81,7 @@ export async function followExperiment(
     if (force.aborted)
       throw new InterruptedError(
         aborted ? `${name} is being aborted` : `${name} keeps running`,
-        `${cluster.command('chaos list')} shows it${aborted ? '' : `, ${cluster.command(`chaos abort ${name}`)} ends it`}`,
+        `${cluster.suggest`chaos list`} shows it${aborted ? '' : `, ${cluster.suggest`chaos abort ${name}`} ends it`}`,
       )
     await pause(POLL_EVERY_MS, stop.aborted ? force : stop)
   }
@@ -98,7 +98,7 @@ export async function awaitAborted(
   signal: AbortSignal,
 ): Promise<StoredExperiment> {
   const { name, uid } = experiment.metadata
-  const wait = `that continues without this command; ${cluster.command('chaos list')} shows it`
+  const wait = `that continues without this command; ${cluster.suggest`chaos list`} shows it`
   await setAbort(cluster, experiment, signal)
   const deadline = performance.now() + ABORTED_WITHIN_MS
   for (;;) {
@@ -118,7 +118,7 @@ export async function awaitAborted(
 
 /** Throws a UsageError if the operator has written no status after `ms`, or no result long after the planned end. */
 function assertReported(cluster: Cluster, { metadata: { name }, status }: StoredExperiment, ms: number): void {
-  const see = `${cluster.command('chaos list')} shows its state, ${cluster.command(`chaos abort ${name}`)} ends it`
+  const see = `${cluster.suggest`chaos list`} shows its state, ${cluster.suggest`chaos abort ${name}`} ends it`
   if (status?.phase === undefined && ms > OPERATOR_WITHIN_MS)
     throw new UsageError(
       `no status of ${name} from the operator for ${Math.round(ms / 1_000)} s; does it run in the cluster of context ${cluster.context}, watch this namespace, and run experiments?`,

@@ -88,7 +88,7 @@ export async function chooseExperiment(
   if (found) return found
   const all = await listExperiments(cluster, cluster.namespace, signal)
   const names = all.map(({ metadata }) => metadata.name)
-  const list = `${cluster.command('chaos list')} lists them`
+  const list = `${cluster.suggest`chaos list`} lists them`
   if (name !== undefined) {
     const nearest = nearestOf(name, names)
     throw new UsageError(`there is no experiment ${name} ${cluster.place}`, nearest ? `did you mean ${nearest}?` : list)
@@ -126,7 +126,7 @@ export async function applyExperiment(
   if (before && isOver(before))
     throw new UsageError(
       `experiment ${name} ${cluster.place} has already ended: ${before.status?.phase}`,
-      `${cluster.command(`chaos report ${name}`)} fetches its report; to run it again, choose another name or add --replace`,
+      `${cluster.suggest`chaos report ${name}`} fetches its report; to run it again, choose another name or add --replace`,
     )
   const experiment = await applyStored(cluster, experiments, { metadata, spec }, {}, signal)
   if (before?.metadata.uid !== experiment.metadata.uid) return { experiment, applied: 'created' }
@@ -180,7 +180,7 @@ export async function removeExperiment(
     if (performance.now() > deadline)
       throw new UsageError(
         `experiment ${name} still exists ${GONE_WITHIN_MS / 1_000} s after it was deleted`,
-        `\`kubectl get chaos ${name} -n ${namespace} -o yaml\` shows why: see metadata.finalizers`,
+        `\`${cluster.kubectl`get chaos ${name} -n ${namespace} -o yaml`}\` shows why: see metadata.finalizers`,
       )
     await delay(POLL_EVERY_MS, undefined, { signal })
   }

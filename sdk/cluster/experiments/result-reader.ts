@@ -117,7 +117,7 @@ export class ResultReader {
       const { error, message = `code ${status}` } = ((await jsonOf(answer)) ?? {}) as Record<string, string>
       if (error) throw new ResultStoreError(status, `the store of results answers: ${error}`)
       const why = message.includes('no endpoints')
-        ? `does not run; \`kubectl -n ${namespace} describe pod -l app.kubernetes.io/name=trellis-results\` says why`
+        ? `does not run; \`${this.#cluster.kubectl`-n ${String(namespace)} describe pod -l app.kubernetes.io/name=trellis-results`}\` says why`
         : `cannot be reached: ${message}`
       throw new ResultStoreError(status, `the store of results ${why}`)
     })

@@ -55,7 +55,7 @@ export function clusterFeed(cluster: Cluster, env: NodeJS.ProcessEnv, emitAll: O
       const reports = stored
         .list()
         .map(each => ({ ...clusterReport(each, undefined, cluster.context, at), conditions: [] }))
-      const note = `no testnet runs ${cluster.place}; start one with ${cluster.command('up FILE')}`
+      const note = `no testnet runs ${cluster.place}; start one with ${cluster.suggest`up FILE`}`
       emit({ kind: 'testnets', at, reports, note })
     }
     const reason = broken === undefined ? undefined : `the API server: ${broken}`
