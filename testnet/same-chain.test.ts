@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { testnetKind } from '../api/check/testnet.ts'
 import { parseDocuments } from '../api/parsing/parse.ts'
 import { testnetText } from '../test/fixtures/api/testnet-cases.ts'
@@ -52,4 +52,49 @@ test('an export counts by its content, and not at all when its file is gone', ()
   expect(chainDifference(exported('./a.json'), earlier)).toBeUndefined()
   expect(chainDifference(exported('./a.json', '2'), earlier)).toBe('the content of `genesisFile`')
   expect(chainDifference(testnetOf({ chain: cosmos }), earlier)).toBe('the rules in `spec.chain`')
+})
+
+describe('a file in `client.files`', () => {
+  const exec = { command: ['client', '{host}', '{port.p2p}', '{peers}'], status: ['cat', 'status.json'] }
+  const chain = { protocol: 'exec', promises: { blocks: 'slots', finality: 'none' } }
+  const differenceOf = (path: string, earlier: unknown, now: unknown, settingsFiles?: string[]) => {
+    const [a, b] = [now, earlier].map(content =>
+      testnetOf({ chain, ...withClient({ exec, settingsFiles, files: content ? { [path]: content } : {} }) }),
+    )
+    return chainDifference(a!, b!)
+  }
+
+  test.each<[string, earlier: unknown, now: unknown]>([
+    ['chainspec.txt', 'chain 1', 'chain 2'],
+    ['added.txt', undefined, 'chain 2'],
+    ['removed.txt', 'chain 1', undefined],
+    ['config.yaml', 'SECONDS_PER_SLOT: 12\nlogLevel: info', 'SECONDS_PER_SLOT: 6\nlogLevel: info'],
+    ['rules.toml', '[rpc]\nport = 1\n[core]\nreward = 1', '[rpc]\nport = 1\n[core]\nreward = 2'],
+    ['node.toml', '[p2p]\nnetwork_id = 1', '[p2p]\nnetwork_id = 2'],
+    ['spec.json', '{ "supply": 1000000000000000000000 }', '{ "supply": 1000000000000000000001 }'],
+    ['fields.json', { gas: { log: 375 } }, { gas: { log: 376 } }],
+  ])('keeps the data from being used if %s changes what may be the chain', (path, earlier, now) => {
+    expect(differenceOf(path, earlier, now)).toBe(`the file ${path}`)
+  })
+
+  test.each<[string, earlier: unknown, now: unknown]>([
+    [
+      'node.toml',
+      'id = 1\nlog_level = "info"\nport = {port.p2p}',
+      '# new\nid = 1\nlog_level = "debug"\nport = {port.p2p}',
+    ],
+    ['node.ini', '[core]\nid=1', '[core]\nid=1\n[rpc]\nthreads=4'],
+    ['node.yaml', 'log:\n  level: info\nid: 1', 'log:\n  level: debug\nid: 1'],
+    ['node.json', '{ "id": 1, "logLevel": "info" }', '{ "logLevel": "debug", "id": 1 }'],
+    ['added.conf', undefined, 'verbosity=5'],
+    ['start.sh', 'exec a', 'exec b'],
+    ['jwt.hex', 'aa', 'bb'],
+  ])('may change in %s, where it concerns only the node', (path, earlier, now) => {
+    expect(differenceOf(path, earlier, now)).toBeUndefined()
+  })
+
+  test('counts only if it is among the `settingsFiles`, where the client has some', () => {
+    expect(differenceOf('tuning.txt', 'a', 'b', ['spec.txt'])).toBeUndefined()
+    expect(differenceOf('spec.txt', 'a', 'b', ['spec.txt'])).toBe('the file spec.txt')
+  })
 })

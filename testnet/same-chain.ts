@@ -8,6 +8,7 @@ import { roleWords } from '../api/testnet/roles.ts'
 import type { Testnet } from '../api/testnet/testnet.ts'
 import { pickFamilySettings } from '../clients/families/specs.ts'
 import { listed } from '../foundation/text/listed.ts'
+import { chainSettingsIn, GENESIS_NAME, mayDefineChain } from './chain-files.ts'
 import { clientPorts, sidecarConfigs } from './configs/sidecar-config.ts'
 import { expand } from './expand.ts'
 import type { ExpandedTestnet } from './spec.ts'
@@ -37,8 +38,26 @@ export function chainDifference(testnet: Testnet, earlier: Testnet): string | un
       return ownValue === undefined || value === undefined || hashOf(ownValue) === hashOf(value) ? [] : what
     })
   const inputs = own.genesis === other.genesis ? undefined : differing('inputs')
-  const all = [...differing('fixed'), ...(inputs?.length === 0 ? ['the genesis file'] : (inputs ?? []))]
+  const files = changedFiles(testnet, earlier).map(path => `the file ${path}`)
+  const all = [...differing('fixed'), ...files, ...(inputs?.length === 0 ? ['the genesis file'] : (inputs ?? []))]
   return all.length > 0 ? listed(all) : undefined
+}
+
+/** Returns the paths in `client.files`, other than a genesis, with other settings of the chain in a group of both. */
+function changedFiles({ spec }: Testnet, earlier: Testnet): string[] {
+  const changed = spec.groups.flatMap(({ name, client }) => {
+    const before = earlier.spec.groups.find(group => group.name === name)
+    if (!before) return []
+    const files = client ? clientWithCalendar(spec, client).files : {}
+    const earlierFiles = before.client ? clientWithCalendar(earlier.spec, before.client).files : {}
+    return Object.keys({ ...files, ...earlierFiles }).filter(
+      path =>
+        !GENESIS_NAME.test(path) &&
+        mayDefineChain(spec, client?.settingsFiles, path) &&
+        hashOf(chainSettingsIn(files[path] ?? '')) !== hashOf(chainSettingsIn(earlierFiles[path] ?? '')),
+    )
+  })
+  return [...new Set(changed)]
 }
 
 /**
@@ -53,7 +72,7 @@ function chainOf(testnet: Testnet): { genesis: string; fixed: ChainParts; inputs
   const clients = testnet.spec.groups.flatMap(({ client }) => (client ? clientWithCalendar(testnet.spec, client) : []))
   // A Testnet in another folder has other paths to the same scripts.
   const setups = clients.flatMap(({ exec }) => exec?.setup?.map(words => words.map(withoutFolder)) ?? [])
-  const genesisFiles = clients.flatMap(({ files }) => Object.entries(files).filter(([path]) => /genesis/i.test(path)))
+  const genesisFiles = clients.flatMap(({ files }) => Object.entries(files).filter(([path]) => GENESIS_NAME.test(path)))
   return {
     genesis: hashOf([protocol === 'trellis' && genesis, genesisOfClients(expanded)]),
     fixed: new Map<string, unknown>([

@@ -175,6 +175,8 @@ const record = z.object({
     .optional(),
   /** The jumps of its time, which every node must have before it starts; absent without any. */
   timeJumps: timeJumpsSchema.optional(),
+  /** The hashes of the files beside the Testnet with which its chain began (start/named-files.ts). */
+  namedFiles: z.record(z.string(), z.string()).optional(),
   genesisTime: z.number(),
   chain: z.object({
     blockIntervalMs: z.number(),
@@ -184,6 +186,7 @@ const record = z.object({
   }),
   /** The phase is `starting` until all nodes have been ready, and `stopped` if nothing runs and the data were kept. */
   phase: z.enum(['starting', 'running', 'stopping', 'stopped', 'failed']),
+  /** Why it has stopped, if something that all nodes need was lost. */
   reason: z.string().optional(),
   /** Program and first arguments of a node process. */
   program: z.array(z.string()).min(1),

@@ -2,8 +2,6 @@
 // beside the user's tests. sdk/library/protocol.ts describes the calls. A *script* is test code that injects faults one
 // by one, and a *trial* is one run of a search.
 
-import { mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { stringify } from 'yaml'
 import type { LogLine } from '../../api/observing/log-line.ts'
@@ -21,6 +19,7 @@ import { judge } from '../../chaos/verdict/judge.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { required } from '../../foundation/required.ts'
 import { continuing } from '../../local/saved/manifest.ts'
+import { type Temporary, temporaryFolder } from '../../local/state/temporary.ts'
 import { chosenWorld } from '../../testnet/experiments/abilities.ts'
 import { type ExperimentFile, readTestnetFile, type TestnetFile } from '../documents.ts'
 import type { Driver, RunDriver, StartedTestnet, StepListener } from '../driver.ts'
@@ -67,7 +66,7 @@ export class LibraryHost implements Handlers {
   #settings: HostSettings = {}
   /** `stop` takes this testnet down. It is undefined if the testnet was only attached, or is kept. */
   #owned: StartedTestnet | undefined
-  #ownRoot: string | undefined
+  #ownRoot: Temporary | undefined
   #trialState = { faults: 0, isHealed: false }
   readonly #scripts = new Map<number, ScriptedRun>()
   /** Holds the latest runs by their folder, because the user's checks may still change their verdicts. */
@@ -99,14 +98,14 @@ export class LibraryHost implements Handlers {
     // Several testnets refer to each other by name, so they cannot get a random one. A private state root keeps them
     // apart from other tests.
     const { others } = original.testnet
-    if (others && (keep ?? 'never') === 'never') this.#ownRoot = mkdtempSync(join(tmpdir(), 'trellis-own-'))
+    if (others && (keep ?? 'never') === 'never') this.#ownRoot = temporaryFolder('own')
     const name = options.name ?? (others ? undefined : withRandomSuffix(this.#writtenName))
     const from = await openSavedIfNamed(options.from)
     const seed = seedOf(from && !others ? continuing(original.testnet, from.manifest.testnet) : original.testnet)
     const seeded = withSeedOfFile(readTestnetFile(file, name, documents), seed)
     const resolved = cluster ? seeded : await resolveWritten(seeded, file)
     this.#testnet = resolved.testnet
-    this.#runner = this.#driver = await openDriver(options, resolved.written, this.#ownRoot)
+    this.#runner = this.#driver = await openDriver(options, resolved.written, this.#ownRoot?.path)
     await assertFreeNames(this.#driver, resolved.testnet, () => 'take it down, use `attach`, or leave out `name`')
     const timeoutMs = within === undefined ? undefined : milliseconds(within)
     const lifetime = keep === 'always' ? 'detached' : 'temporary'
@@ -269,7 +268,7 @@ export class LibraryHost implements Handlers {
     await Promise.all(this.#scripts.values().map(script => script.cancel()))
     try {
       await this.#owned?.stop()
-      if (this.#ownRoot) rmSync(this.#ownRoot, { recursive: true, force: true })
+      this.#ownRoot?.remove()
     } finally {
       this.#runner?.close()
     }
