@@ -6,6 +6,7 @@ import { processTree } from '../../foundation/process/process-usage.ts'
 import { findDaemons } from '../../runtime/supervisor/daemons.ts'
 import { STOP_GRACE_MS } from '../../runtime/supervisor/restart-policy.ts'
 import { LocalError } from '../errors.ts'
+import { hasSidecar, nativeTracer } from '../start/program.ts'
 import { areGone, continueNode, isAlive, refOf, signalGroup, signalProcess } from '../state/process-identity.ts'
 import { type ProcessRef, readRecord, stopGraceMs } from '../state/record.ts'
 import { nodesFolder } from '../state/state-folder.ts'
@@ -28,7 +29,7 @@ export async function endOrphans(testnet: Testnet, progress: (text: string) => v
   if (nodes.length > 0) progress(`ending node processes without a supervisor: ${nodes.length}`)
   // The descendants of a process can be found only while it lives.
   let left = findOrphans(testnet.folder, nodes)
-  for (const ref of nodes) {
+  for (const ref of nodesToSignal(testnet)) {
     signalProcess(ref, 'SIGTERM')
     continueNode(ref)
   }
@@ -45,6 +46,15 @@ export async function endOrphans(testnet: Testnet, progress: (text: string) => v
     for (const ref of left) signalGroup(ref, 'SIGKILL')
   }
   return nodes.length
+}
+
+/**
+ * Returns the nodes that nothing else shuts down. A client ends with its tracer, which ends with the process of the
+ * sidecars, and that stops its clients by itself. Many clients give up their shutdown at a second signal.
+ */
+function nodesToSignal({ record }: Testnet): (ProcessRef | null)[] {
+  const nodes = record?.nodes.filter(node => !(hasSidecar(record, node) && 'program' in nativeTracer())) ?? []
+  return nodes.map(node => node.process)
 }
 
 /** Returns the known processes and those with the testnet's mark, with all their descendants. */
