@@ -333,6 +333,8 @@ export interface DumpSource {
   readonly testnet: Testnet | undefined
   /** These are the files that only this world has, by their path. Each function returns text, plain data or nothing. */
   readonly files: Record<string, () => unknown>
+  /** Returns the secrets that the files and logs may repeat, besides those that are written in them. */
+  readonly secrets?: () => readonly string[]
 }
 
 interface RestartRequest {

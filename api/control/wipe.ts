@@ -28,3 +28,6 @@ export function expectedPeers(
   if (network.static.length > 0) return network.static.length
   return Math.min(network.limits.outbound, Math.max(validators.length - 1, Math.min(network.bootstrap.length, 1)))
 }
+
+/** This file exists in a client's folder once the commands that prepare it have run, and a wipe deletes it. */
+export const PREPARED_FILE = '.prepared'

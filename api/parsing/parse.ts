@@ -4,6 +4,7 @@ import { formatPath, formatProblem, InputError, type Path, type Problem, type Ru
 import { didYouMean, explain, type FieldHint } from './explain.ts'
 import { type FileKind, isManifest, kindOfData, kindOfText } from './file-kind.ts'
 import { foreignKindOf, objectsIn, withoutServerFields } from './kubernetes-output.ts'
+import { checkNothingLeftOut } from './left-out.ts'
 import { API_VERSION } from './metadata.ts'
 import { DataReader } from './yaml-data.ts'
 import { offsetsIn } from './yaml-place.ts'
@@ -153,6 +154,8 @@ function parseOne<T>(
       didYouMean(String(plain.kind), names) ?? `choose one of ${names.join(', ')}`,
     )
   }
+  const leftOut = checkNothingLeftOut(plain)
+  if (leftOut.length > 0) return { violations: leftOut }
   const resolution = kind.resolve?.(plain)
   if (resolution?.violations.length) return { violations: [...resolution.violations] }
   const whole = resolution?.plain ?? plain

@@ -19,7 +19,7 @@ export function addDump(program: Command, terminal: Terminal): void {
       .command('dump [name]')
       .summary('write a folder with logs and status, for a bug report')
       .description(
-        'Writes a folder like that of a run, with the specs, status, events, logs and metrics of a testnet, including its dead nodes. Keys, seeds, tokens and Secrets are redacted. Its README.txt lists what is missing.',
+        'Writes a folder like that of a run, with the specs, status, events, logs and metrics of a testnet, including its dead nodes. It leaves out keys, seeds, tokens, Kubernetes Secrets, and the values of variables and files other than `settingsFiles` (docs/guides/secrets.md). A log may still have secrets that a client got in another way. Its README.txt lists what is missing.',
       ),
   )
     .option('-o, --output <folder>', 'create this folder; NAME-dump-TIME by default')
@@ -37,7 +37,7 @@ async function dump(name: string | undefined, options: DumpOptions, terminal: Te
     onProgress(`reading ${source.name}`)
     const missing = await writeDump(driver, source, folder, stop)
     const readme = [
-      `The testnet ${source.name} (${driver.place}) at ${at}. Keys, seeds, tokens and Secrets are redacted.`,
+      `The testnet ${source.name} (${driver.place}) at ${at}. The secrets that Trellis knows of are redacted.`,
       `Trellis ${version()}, Node.js ${process.versions.node}, ${process.platform}-${process.arch}`,
       ...missing.map(line => `Missing: ${line}`),
     ]

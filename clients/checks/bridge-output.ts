@@ -4,7 +4,7 @@ import { BRIDGE_COMMAND_WITHIN_MS, type ChainVariables } from '../../api/testnet
 import type { Exec } from '../../foundation/process/exec.ts'
 import { endText } from '../../foundation/process/process-end.ts'
 import { Redactor } from '../../foundation/secrets/redaction.ts'
-import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
+import { secretsOfVariables } from '../../foundation/secrets/secret-values.ts'
 
 /** The limit on stdout is enough for the longest allowed list of transfers. */
 const MAX_CHARS = { stdout: 8 * 1_024 ** 2, stderr: 4_096 }
@@ -23,7 +23,7 @@ export async function bridgeOutput(
   })
   if (exit?.code === 0) return stdout
   if (!exit) throw new Error(`${name} did not end within ${BRIDGE_COMMAND_WITHIN_MS / 1_000} s`)
-  // Secrets are removed here, because the journal would not recognize the rest of a key once the text is shortened.
-  const output = new Redactor(secretsIn({ env: { ...process.env, ...env } })).text(stderr.trim() || stdout)
+  // Secrets are removed here, because the journal may not recognize the rest of one once the text is shortened.
+  const output = new Redactor(secretsOfVariables({ ...process.env, ...env })).text(stderr.trim() || stdout)
   throw new Error(`${name} ${endText(exit.code, exit.signal, output)}`)
 }

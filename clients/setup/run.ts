@@ -9,6 +9,8 @@ import type { ClientConfig, SetupSteps, SidecarConfig } from '../../api/configs/
 import { endText } from '../../foundation/process/process-end.ts'
 import { type CommandChild, RunningCommand } from '../../foundation/process/running-command.ts'
 import { required } from '../../foundation/required.ts'
+import { Redactor, redactError } from '../../foundation/secrets/redaction.ts'
+import { secretsOfFile } from '../../foundation/secrets/secret-values.ts'
 import { thisProcess } from '../../runtime/node-process.ts'
 import { recipes } from '../families/recipes.ts'
 import { pack, type SetupArchive } from './archive.ts'
@@ -20,7 +22,9 @@ import type { RecipeParts } from './recipe.ts'
 const MAX_CHARS = { stdout: 2 * 1_024 * 1_024, stderr: 2 * 1_024 * 1_024 }
 const MAX_SHOWN_CHARS = 120
 
-export interface SetupOptions extends Pick<ClientConfig, 'env' | 'commandTimeoutMs'> {
+export interface SetupOptions extends Pick<ClientConfig, 'commandTimeoutMs'> {
+  /** Changes of the environment. */
+  readonly env: NodeJS.ProcessEnv
   readonly nodes: SidecarConfig['nodes']
   /** The temporary folder is made in this folder. */
   readonly below: string
@@ -52,8 +56,21 @@ export async function runSetup({ recipe, commands, inputs }: SetupSteps, options
     }
     for (const command of commands) await run(fill(command, values))
     return withCheckedIdentities(pack(folder), options.nodes)
+  } catch (error) {
+    // The error quotes a command, which may have printed a key that it has made.
+    const redactor = new Redactor(secretsBelow(join(scratch, 'home')))
+    throw redactError(error, text => redactor.text(text))
   } finally {
     rmSync(scratch, { recursive: true, force: true })
+  }
+}
+
+function secretsBelow(folder: string): string[] {
+  try {
+    return pack(folder).flatMap(({ path, content = '' }) => secretsOfFile(path, Buffer.from(content, 'base64')))
+  } catch {
+    // The folder is gone, or has too much in it.
+    return []
   }
 }
 

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { HOST_FOLDER } from '../../api/configs/host-folder.ts'
 import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
 import type { Maintenance } from '../../api/control/maintenance.ts'
-import { MOVED_FILE, WIPE_FILE } from '../../api/control/wipe.ts'
+import { MOVED_FILE, PREPARED_FILE, WIPE_FILE } from '../../api/control/wipe.ts'
 import type { ClientStart } from '../../api/observing/observation.ts'
 import { mergeLayers } from '../../api/testnet/config-layers.ts'
 import { required } from '../../foundation/required.ts'
@@ -14,8 +14,6 @@ import { hasInitialData, restoreInitialData } from '../../runtime/host/initial-d
 import { ARCHIVE_FILE, readSetupArchive, type SetupArchive } from '../setup/archive.ts'
 import { ReplacedMember } from './replaced-member.ts'
 
-/** This file exists once the commands that prepare the client have run. */
-const PREPARED = '.prepared'
 /** This file keeps the changes that `restart` faults have made to the files which are written at every start. */
 const CHANGES_FILE = join(HOST_FOLDER, 'changed-files.json')
 /** These entries belong to Trellis, or to the file system of a volume. */
@@ -34,11 +32,11 @@ export class ClientFolder {
   }
 
   get isPrepared(): boolean {
-    return this.#has(PREPARED)
+    return this.#has(PREPARED_FILE)
   }
 
   markPrepared(): void {
-    this.#write(PREPARED, '')
+    this.#write(PREPARED_FILE, '')
   }
 
   /** Returns what data the client will find from earlier starts. */

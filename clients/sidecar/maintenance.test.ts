@@ -16,9 +16,15 @@ function stoppedNode() {
   const dataDir = mkdtempSync(join(tmpdir(), 'trellis-client-'))
   onTestFinished(() => rmSync(dataDir, { recursive: true }))
   writeFileSync(join(dataDir, 'chaind'), '#!/bin/sh\necho "own $1"', { mode: 0o700 })
-  const files = { 'app.toml': 'a = 1\nb = 2\n', 'key.json': JSON.stringify({ priv_key: { value: KEY } }) }
+  const files = { 'app.toml': 'a = 1\nb = 2\n', 'key.json': JSON.stringify({ value: KEY }) }
   const client = { command: [join(dataDir, 'chaind')], processes: [], env: {}, files, initial: {}, ports: { api: 9 } }
-  const config = { name: 'a-0', dataDir, genesis: { chainId: 'c' }, client } as unknown as SidecarConfig
+  const config = {
+    name: 'a-0',
+    dataDir,
+    keys: { network: KEY },
+    genesis: { chainId: 'c' },
+    client,
+  } as unknown as SidecarConfig
   const file = new MaintenanceFile(dataDir)
   const node = { ...thisProcess, writeOutput: () => {} }
   const newClient = () => new ClientProcess({ node, config, onEnd: () => expect.unreachable() })

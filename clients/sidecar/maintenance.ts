@@ -6,12 +6,11 @@ import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
 import type { MaintenanceOrder, MaintenanceReport, maintenancePlaceholders } from '../../api/control/maintenance.ts'
 import { MAX_OUTPUT_CHARS } from '../../api/experiment/commands.ts'
 import type { ClientStart } from '../../api/observing/observation.ts'
-import { Redactor } from '../../foundation/secrets/redaction.ts'
-import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
 import { span } from '../../foundation/text/format.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
 import { MaintenanceFile } from '../../runtime/supervisor/maintenance-file.ts'
 import type { ClientProcess } from './client-process.ts'
+import { redactorOf } from './redactor.ts'
 
 const CUT_OFF = 'was cut off, because its node ended'
 const MAX_SHOWN_CHARS = 300
@@ -34,7 +33,7 @@ export async function maintain(
   if (!order || earlier || Date.now() > order.endsAt) return {}
   const startedAt = Date.now()
   file.write({ order, report: { startedAt, endedAt: null, output: '' } })
-  const redactor = new Redactor(secretsIn(config))
+  const redactor = redactorOf(config)
   const shown = (text: string): string => truncated(redactor.text(text), MAX_SHOWN_CHARS)
   const done = { files: [] as string[], commands: [] as string[], output: '' }
   const { exitCode, problem } = await carryOut(order, config, client, done).catch(

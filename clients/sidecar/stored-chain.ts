@@ -3,12 +3,11 @@ import { z } from 'zod'
 import type { SidecarConfig } from '../../api/configs/sidecar-config.ts'
 import type { ClientStart } from '../../api/observing/observation.ts'
 import { tryParseJson } from '../../foundation/json/json.ts'
-import { Redactor } from '../../foundation/secrets/redaction.ts'
-import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
 import type { NodeProcess } from '../../runtime/node-process.ts'
 import { commandRunner } from '../generic/exec-commands.ts'
 import { hashSchema } from '../observer/answer.ts'
+import { redactorOf } from './redactor.ts'
 
 const MAX_PROBLEM_CHARS = 400
 const newestBlock = z.object({ height: z.int().min(0), hash: hashSchema.optional() })
@@ -24,6 +23,6 @@ export async function readStoredChain(node: NodeProcess, config: SidecarConfig):
     if (!data) throw new Error(`expected a height, or JSON with \`height\`, but it printed "${printed.trim()}"`)
     return data
   } catch (error) {
-    return { problem: truncated(new Redactor(secretsIn(config)).text((error as Error).message), MAX_PROBLEM_CHARS) }
+    return { problem: truncated(redactorOf(config).text((error as Error).message), MAX_PROBLEM_CHARS) }
   }
 }

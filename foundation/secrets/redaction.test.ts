@@ -1,70 +1,23 @@
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { REDACTED, Redactor } from './redaction.ts'
-import { replaceSecrets, secretsIn } from './secret-fields.ts'
+import { REDACTED, Redactor, redactError } from './redaction.ts'
+import { replaceSecrets, secretFieldsOf } from './secret-fields.ts'
 
-const key = 'a1'.repeat(32)
-const account = 'b2'.repeat(32)
+const key = '11aa22bb33cc44dd55ee66ff7700881929a8b7c6d5e4f30211aa22bb33cc44d9'
 const token = 'c3'.repeat(32)
-const config = {
-  name: 'miner-0',
-  genesis: { validators: [{ key: 'd4'.repeat(32) }], accounts: [{ address: 'e5'.repeat(32) }] },
-  keys: { network: key },
-  adminToken: token,
-  load: { rate: 5, accounts: [account] },
-}
+const mnemonic = 'legal winner thank year wave sausage worth useful legal winner thank yellow'
+const isSettings = (path: string) => path.startsWith('config')
+const secretsIn = (document: unknown) => secretFieldsOf(document, isSettings)
 
-test('finds private keys, load accounts and tokens, and nothing public', () => {
-  expect(secretsIn(config).sort()).toEqual([key, account, token])
-})
-
-test('redacts values and keeps the names of fields', () => {
-  const { genesis } = config
-  expect(replaceSecrets(config, () => REDACTED)).toEqual({
-    name: 'miner-0',
-    genesis,
-    keys: { network: REDACTED },
-    adminToken: REDACTED,
-    load: { rate: 5, accounts: [REDACTED] },
-  })
-})
-
-const json = JSON.stringify({ keys: { network: key } })
-const base64 = Buffer.from(json).toString('base64')
-test.each<[string, unknown, unknown]>([
-  ['a Secret', { kind: 'Secret', data: { 'keys.json': base64 } }, { kind: 'Secret', data: { 'keys.json': REDACTED } }],
-  ['a variable', { env: [{ name: 'API_TOKEN', value: 'x' }] }, { env: [{ name: 'API_TOKEN', value: REDACTED }] }],
-  ['no other variable', { env: [{ name: 'LEVEL', value: 'x' }] }, { env: [{ name: 'LEVEL', value: 'x' }] }],
-  ['a variable of a client', { env: { SIGNER_KEY: key, A: 'x' } }, { env: { SIGNER_KEY: REDACTED, A: 'x' } }],
-  [
-    'the values of secret options',
-    ['node', '--private-key', 'x', '--rpc.password=y', '--pubkey', 'z', '--key', '{key}', '--no-key', '--port', '1'],
-    [
-      'node',
-      '--private-key',
-      REDACTED,
-      `--rpc.password=${REDACTED}`,
-      '--pubkey',
-      'z',
-      '--key',
-      '{key}',
-      '--no-key',
-      '--port',
-      '1',
-    ],
-  ],
-  ['options in a line for a shell', ['-c', 'run --mnemonic "a b c" -v'], ['-c', `run --mnemonic "${REDACTED}" -v`]],
-])('redacts %s', (_what, value, expected) => expect(replaceSecrets(value, () => REDACTED)).toEqual(expected))
-
-test('finds the secrets in a JSON document of a Secret', () => {
-  expect(secretsIn({ kind: 'Secret', data: { 'keys.json': base64 } })).toEqual([key, json, base64])
-})
-
-const redactor = new Redactor([key, token, 'a phrase with "blanks" in it', 'short', 'c0ffee'])
+const redactor = new Redactor([key, token, 'a phrase with "blanks" in it', 'short', 'c0ffee', 'swordfish', mnemonic])
 test.each<[string, string]>([
   [`key=${key}`, `key=${REDACTED}`],
   [`{"k":"0x${key}${token}!"}`, `{"k":"0x${REDACTED}${REDACTED}!"}`],
   [`hash ${'f'.repeat(64)}`, `hash ${'f'.repeat(64)}`],
-  ['DB_PASSWORD=short', `DB_PASSWORD=${REDACTED}`],
+  ['swordfish and swordfishes', `${REDACTED} and swordfishes`],
+  [`cut at ${key.slice(0, 20)}…${key.slice(-17)}`, `cut at ${REDACTED}…${REDACTED}`],
+  [`${mnemonic.slice(0, 40)}…`, `${REDACTED}…`],
+  [`hash ${key.slice(0, 8)}`, `hash ${key.slice(0, 8)}`],
   ['c0ffee in 12c0ffee34', `${REDACTED} in 12c0ffee34`],
   [key.toUpperCase(), REDACTED],
   [Buffer.from(key, 'hex').toString('base64'), REDACTED],
@@ -79,6 +32,29 @@ test.each<[string, string]>([
   ['-----BEGIN EC PRIVATE KEY-----\nxyz\n-----END EC PRIVATE KEY-----\nrest', `${REDACTED}\nrest`],
   ['-----BEGIN PRIVATE KEY-----\ncut', REDACTED],
 ])('text %j', (text, expected) => expect(redactor.text(text)).toBe(expected))
+
+test('no known secret is left, however many there are and whatever they share', async () => {
+  const secret = fc.stringMatching(/^(shared-start-)?[!-~]{2}[#%&][!-~]{3,40}$/).filter(it => !REDACTED.includes(it))
+  await fc.assert(
+    fc.property(fc.array(secret, { minLength: 1, maxLength: 40 }), fc.string(), (secrets, between) => {
+      const left = new Redactor(secrets).text(secrets.join(between))
+      for (const each of secrets) expect(left).not.toContain(each)
+    }),
+    { numRuns: 50 },
+  )
+})
+
+test('a key with many zeros leaves the zeros of a hash', () => {
+  const hash = `${'0'.repeat(24)}${'9f2c4e7a'.repeat(5)}`
+  expect(new Redactor([`${'0'.repeat(62)}1f`]).text(hash)).toBe(hash)
+})
+
+test('an error loses its secrets, also in its lines and its cause', () => {
+  const error = Object.assign(new Error(`bad ${key}`, { cause: new Error(key) }), { detail: [key], code: 7 })
+  redactError(error, text => redactor.text(text))
+  expect(error).toMatchObject({ message: `bad ${REDACTED}`, detail: [REDACTED], code: 7, cause: { message: REDACTED } })
+  expect(error.stack).not.toContain(key)
+})
 
 const hex = '9f2c4e7a1b3d5f60718293a4b5c6d7e8'
 const urlsWithKeys = [
@@ -112,16 +88,14 @@ test('finds a short key in a path that continues the URL of a provider', () => {
 
 test.each(urlsWithKeys)('finds the key in %s, wherever that URL is written', (form, secret) => {
   const placesOf = (url: string) => [
-    { env: { UPSTREAM: url } },
-    { env: [{ name: 'UPSTREAMS', value: `${url},http://other` }] },
     { args: ['--fork-url', url, `--l1=${url}`] },
     { checks: [{ request: { url } }] },
     { run: { command: ['sh', '-c', `curl '${url}'; curl ${url}|wc`] } },
-    { files: { 'a.toml': `upstream = "${url}"`, 'b.json': JSON.stringify({ url }), 'c.toml': { url } } },
+    { files: { config: `upstream = "${url}"`, 'config.json': JSON.stringify({ url }), 'config.toml': { url } } },
   ]
   const written = placesOf(form.replace('KEY', secret))
   for (const place of written) expect(secretsIn(place)).toEqual([secret])
-  expect(replaceSecrets(written, () => REDACTED)).toEqual(placesOf(form.replace('KEY', REDACTED)))
+  expect(replaceSecrets(written, isSettings, () => REDACTED)).toEqual(placesOf(form.replace('KEY', REDACTED)))
 })
 
 test.each(urlsWithKeys)('redacts the key in %s from a log, although no file has it', (form, secret) => {

@@ -1,88 +1,66 @@
 // Removes secrets from text. It finds the secrets that it was told of, also in encodings such as hex and base64, and
 // other secrets by their form, such as a PEM key or a bearer token. Pure.
 import { unescape as decodeUrl } from 'node:querystring'
-import { assignmentPatterns, replaceUrlSecrets } from './secret-fields.ts'
+import { replaceUrlSecrets } from './credentials.ts'
+import { isCommon } from './ordinary-values.ts'
+import { SecretIndex } from './secret-index.ts'
 
 export const REDACTED = '(redacted)'
-/** A secret of at least this many characters counts as a key. No text contains such a string by chance. */
-const KEY_CHARS = 16
-/** Matches a run of characters that is long enough to contain a key. */
-const KEY_RUN = new RegExp(`[\\w+/=-]{${KEY_CHARS},}`, 'g')
-/** A longer secret is not searched for. It is a whole file, which no single line of a log can contain. */
-const MAX_SEARCHED_CHARS = 4_096
-/** Matches secrets that an ordinary sentence may contain by chance, such as `test` or `1234`, but not `hunter2`. */
-const COMMON_WORD = /^(.{0,5}|[A-Z]?[a-z]{0,12}|[A-Z]{0,12}|[\d.]{0,9})$/
+/** A longer secret is searched for in pieces of this length, and not in encodings. */
+const MAX_SECRET_CHARS = 4_096
+/** Every long part of a key or of a mnemonic is secret too. That does not hold for a sentence or a URL. */
+const KEY_OR_MNEMONIC =
+  /^(?:(?=.*(?:\d.*\d|[a-z][A-Z]))(?!.*(?:[a-z]{4}[-_/]){2})[\w+/=.-]{20,}|(?:[a-z]{3,8} ){11,}[a-z]{3,8})$/
 const BEARER = /\b(Bearer|Basic)[ \t]+[A-Za-z0-9._~+/=-]{8,}/gi
 /** A cookie file as Bitcoin Core writes it. It changes at every start, so it cannot be learnt. */
 const COOKIE = /(?<=__cookie__:)[\w+/=-]+/g
 const PEM = /-----BEGIN [A-Z0-9 ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z0-9 ]*PRIVATE KEY-----|$)/g
 
 export class Redactor {
-  readonly #known = new Set([REDACTED, ''])
-  /** The secrets that look like keys, by their beginning. A large testnet has thousands. */
-  readonly #keys = new Map<string, string[]>()
-  /** The spellings of secrets that are neither keys nor common words. `#phrasePattern` matches them all. */
-  readonly #phrases = new Set<string>()
-  #phrasePattern: RegExp | undefined
-  /** The common words, which are replaced only behind the name of a secret. */
-  readonly #words: string[] = []
+  readonly #known = new Set([REDACTED])
+  readonly #index = new SecretIndex()
 
   constructor(secrets: Iterable<string> = []) {
     for (const secret of secrets) this.learn(secret)
   }
 
-  /** Adds a secret. Call it before redacting anything that may repeat it. */
+  /** Adds a secret, unless it is short or a common word. Call it before redacting anything that may repeat it. */
   learn(secret: string): void {
-    if (this.#known.has(secret) || secret.length > MAX_SEARCHED_CHARS) return
+    if (this.#known.has(secret) || isCommon(secret)) return
     this.#known.add(secret)
-    if (COMMON_WORD.test(secret)) this.#words.push(secret)
-    for (const form of new Set(spellings(secret))) {
-      if (form.match(KEY_RUN)?.[0] === form) this.#keys.getOrInsert(form.slice(0, KEY_CHARS), []).push(form)
-      else if (!COMMON_WORD.test(form)) this.#phrases.add(form)
+    if (secret.length > MAX_SECRET_CHARS) {
+      for (let at = 0; at < secret.length; at += MAX_SECRET_CHARS) this.learn(secret.slice(at, at + MAX_SECRET_CHARS))
+      return
     }
-    this.#phrasePattern = undefined
+    const findsFragments = KEY_OR_MNEMONIC.test(secret)
+    for (const form of new Set(spellings(secret)))
+      if (!isCommon(form)) this.#index.add(form, findsFragments && secret.includes(form))
   }
 
   /** Returns the text without secrets. */
   text(text: string): string {
-    this.#phrasePattern ??= anyOf(this.#phrases)
-    const rest = replaceUrlSecrets(text, () => REDACTED)
-      .replace(PEM, REDACTED)
-      .replace(COOKIE, REDACTED)
-      // The exception is for sentences such as "basic validation failed".
-      .replace(BEARER, (all, scheme) => (/^[Bb]asic [A-Z]?[a-z]+\.?$/.test(all) ? all : `${scheme} ${REDACTED}`))
-      .replace(KEY_RUN, run => this.#withoutKeys(run))
-      .replace(this.#phrasePattern, REDACTED)
-    return this.#words.filter(word => rest.includes(word)).reduce(withoutAssigned, rest)
-  }
-
-  /** Redacts every known key within one match of `KEY_RUN`. */
-  #withoutKeys(run: string): string {
-    let rest = run
-    for (let at = 0; at + KEY_CHARS <= rest.length; at++) {
-      const found = this.#keys.get(rest.slice(at, at + KEY_CHARS))?.filter(key => rest.startsWith(key, at))
-      if (found?.length) rest = rest.slice(0, at) + REDACTED + rest.slice(at + Math.max(...found.map(it => it.length)))
-    }
-    return rest
+    // The known secrets go first, because a form may match only a part of one.
+    const rest = this.#index.replace(text.replace(PEM, REDACTED), REDACTED)
+    return (
+      replaceUrlSecrets(rest, () => REDACTED)
+        .replace(COOKIE, REDACTED)
+        // The exception is for sentences such as "basic validation failed".
+        .replace(BEARER, (all, scheme) => (/^[Bb]asic [A-Z]?[a-z]+\.?$/.test(all) ? all : `${scheme} ${REDACTED}`))
+    )
   }
 }
 
-/** Redacts `word` only where it is the value of a secret's name, as in `password=test`. */
-const withoutAssigned = (text: string, word: string): string =>
-  assignmentPatterns.reduce(
-    (rest, pattern) => rest.replace(pattern, (_, name, sign, value) => name + sign + value.replace(word, REDACTED)),
-    text,
-  )
-
-/**
- * Returns a pattern that matches any of these texts, the longest first. A short text of hex digits matches only as a
- * whole word, not within a hash.
- */
-export function anyOf(texts: Iterable<string>): RegExp {
-  const patterns = [...texts]
-    .sort((a, b) => b.length - a.length)
-    .map(text => (/^[\da-f]{1,15}$/i.test(text) ? `\\b${text}\\b` : RegExp.escape(text)))
-  return new RegExp(patterns.join('|') || '(?!)', 'g')
+/** Removes the secrets from the message of an error and from the lines that it carries, and returns the same error. */
+export function redactError(error: unknown, redact: (text: string) => string): unknown {
+  if (!(error instanceof Error)) return error
+  const fields = error as unknown as Record<string, unknown>
+  const inValue = (value: unknown): unknown => (typeof value === 'string' ? redact(value) : redactError(value, redact))
+  for (const name of Object.getOwnPropertyNames(error)) {
+    const value = fields[name]
+    // A field that cannot be set stays as it is.
+    Reflect.set(error, name, Array.isArray(value) ? value.map(inValue) : inValue(value))
+  }
+  return error
 }
 
 /** Returns the ways in which a program may print a secret. */
@@ -95,6 +73,8 @@ function spellings(secret: string): string[] {
   // A password that was found in a URL is encoded already.
   return [bare, decodeUrl(bare)].flatMap(text => [
     text,
+    // A URL has its host in lower case.
+    ...(/^(?=.*\d)[\w-]+$/.test(text) ? [text.toLowerCase()] : []),
     JSON.stringify(text).slice(1, -1),
     encodeURIComponent(text.toWellFormed()),
     new URLSearchParams({ '': text }).toString().slice(1),

@@ -1,8 +1,8 @@
 // Finds API keys in URLs by their form, so that they can be redacted. Providers of hosted RPC nodes put the key into
 // the path, the query, the user name or the host name. Pure.
 
-/** Returns the text that replaces a key. */
-type Replace = (key: string) => string
+/** Returns the text that takes the place of a secret. */
+export type Replace = (secret: string) => string
 
 /** These match a URL, also with the escapes of JSON, and a versioned path after a bare host or after a variable. */
 const URLS = [

@@ -9,6 +9,7 @@ import { identitiesIn } from '../../clients/setup/identities.ts'
 import { runSetup } from '../../clients/setup/run.ts'
 import { required } from '../../foundation/required.ts'
 import { daemonMark } from '../../runtime/supervisor/daemons.ts'
+import { inheritedVariables } from '../../testnet/inherited-variables.ts'
 import { LocalError } from '../errors.ts'
 import { nodeDataFolder } from '../state/state-folder.ts'
 
@@ -26,7 +27,7 @@ export async function setUp(configs: readonly (NodeConfig | SidecarConfig)[], si
         ...client,
         nodes,
         // With the mark of a node, the commands are found again if this process is killed.
-        env: { ...client.env, ...daemonMark(dataDir) },
+        env: { ...onlyInherited(), ...client.env, ...daemonMark(dataDir) },
         below: dataDir,
         signal,
       }))
@@ -37,6 +38,12 @@ export async function setUp(configs: readonly (NodeConfig | SidecarConfig)[], si
     throw new LocalError(error instanceof SetupTimeout ? 'not-ready' : 'node-failed', error.message, error.fix)
   }
 }
+
+/** Returns the changes of the environment that leave only what clients inherit. */
+const onlyInherited = (): NodeJS.ProcessEnv => ({
+  ...Object.fromEntries(Object.keys(process.env).map(name => [name, undefined])),
+  ...inheritedVariables(process.env),
+})
 
 /** Returns the accounts that the setup has handed over, if any, from the folder of a node. */
 export const readSetupAccounts = (folder: string, node: string) =>

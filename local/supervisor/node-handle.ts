@@ -18,6 +18,7 @@ import { niceSession } from '../../runtime/supervisor/priority.ts'
 import { nodeEnvironment } from '../../testnet/program.ts'
 import { fromSystemError } from '../errors.ts'
 import type { Namespaces } from '../network/namespaces.ts'
+import { variablesForClients } from '../start/client-variables.ts'
 import { nativeTracer, niceOf, sidecarEnvironment } from '../start/program.ts'
 import { appendToLog, boundLog, tailLog } from '../state/log-file.ts'
 import type { NodeRecord, TestnetRecord } from '../state/record.ts'
@@ -68,7 +69,7 @@ export function childHandle(node: NodeRecord, reports: NodeReports, site: ChildS
         tracer: 'program' in tracer ? [tracer.program, address.client ? 'above' : 'beside'] : undefined,
       })
       const env = {
-        ...nodeEnvironment(process.env),
+        ...nodeEnvironment(address.client ? variablesForClients(record) : process.env),
         ...('problem' in tracer && { [NATIVE_PROBLEM_VARIABLE]: tracer.problem }),
         ...(address.client && sidecarEnvironment),
         ...daemonMark(cwd),

@@ -14,6 +14,7 @@ import { STOP_GRACE_MS } from '../../runtime/supervisor/restart-policy.ts'
 import { nodeEnvironment } from '../../testnet/program.ts'
 import { fromSystemError } from '../errors.ts'
 import type { Namespaces } from '../network/namespaces.ts'
+import { variablesForClients } from '../start/client-variables.ts'
 import { hasSidecar, nativeTracer, niceOf, sidecarEnvironment } from '../start/program.ts'
 import type { NodeRecord, TestnetRecord } from '../state/record.ts'
 import { nodeConfigFile, nodeDataFolder, nodeFolder, nodeLogFile, nodesFolder } from '../state/state-folder.ts'
@@ -47,7 +48,7 @@ export class Sidecars {
     const folder = this.#folder
     const network = this.#network
     const tracer = nativeTracer()
-    this.#rpc = this.#spawn(nodes[0].program ?? record.program)
+    this.#rpc = this.#spawn(nodes[0].program ?? record.program, variablesForClients(record))
     const { call } = this.#rpc
     for (const node of nodes) {
       const { name, stopTimeoutMs = 0 } = node
@@ -109,13 +110,13 @@ export class Sidecars {
   }
 
   /** Starts the process, inside the testnet's namespaces if it has any, and returns the connection to it. */
-  #spawn(command: readonly string[]): RpcConnection<SharedCalls> {
+  #spawn(command: readonly string[], variables: NodeJS.ProcessEnv): RpcConnection<SharedCalls> {
     // The last argument shows in a list of processes which testnet this one serves.
     const nodes = nodesFolder(this.#folder)
     const [program = '', ...args] = commandLine([...command, '--shared', nodes], {
       enter: this.#network?.enterGateway(),
     })
-    const env = { ...nodeEnvironment(process.env), ...sidecarEnvironment, ...daemonMark(nodes) }
+    const env = { ...nodeEnvironment(variables), ...sidecarEnvironment, ...daemonMark(nodes) }
     // In namespaces the child inherits the machine's /proc, in which it looks up the outer pids of its clients.
     const proc = this.#network ? [openSync('/proc', 'r')] : []
     // The child gets a new session, so that Ctrl-C reaches only the testnet supervisor, which ends the nodes in order.

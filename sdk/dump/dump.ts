@@ -6,13 +6,16 @@ import { dirname, join } from 'node:path'
 import pLimit from 'p-limit'
 import { stringify } from 'yaml'
 import type { LogLine } from '../../api/observing/log-line.ts'
+import { withReferences } from '../../api/testnet/references.ts'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import { REDACTED } from '../../foundation/secrets/redaction.ts'
 import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
+import { secretsOfVariables } from '../../foundation/secrets/secret-values.ts'
 import { exactYaml } from '../../foundation/text/yaml-options.ts'
+import { findSettings, secretSeedOf } from '../../testnet/secrets.ts'
 import type { Driver, DumpSource } from '../driver.ts'
 import { runFiles, writeLogs } from '../run-folder/files.ts'
-import { keysOfTestnet, RunSecrets, secretSeedOf } from '../run-folder/secrets.ts'
+import { keysOfTestnet, RunSecrets } from '../run-folder/secrets.ts'
 
 const MAX_PARALLEL_READS = 16
 const ANSWER_WITHIN_MS = 10_000
@@ -41,7 +44,7 @@ export async function writeDump(driver: Driver, source: DumpSource, folder: stri
   const limit = pLimit(MAX_PARALLEL_READS)
   const nodes = await attempt('nodes.json', () => driver.nodes(name))
   const readers: DumpSource['files'] = {
-    [runFiles.testnet]: () => testnet,
+    [runFiles.testnet]: () => testnet && withReferences(testnet),
     'status.json': async () => (await driver.reports(name)).value[0],
     'nodes.json': () => nodes?.value,
     ...source.files,
@@ -56,11 +59,12 @@ export async function writeDump(driver: Driver, source: DumpSource, folder: stri
     testnet &&
     ((await attempt('the keys to redact', () => testnetsIn(testnet).flatMap(keysOfTestnet))) ??
       testnetsIn(testnet).map(secretSeedOf))
-  const written = secretsIn(files.filter(({ value }) => typeof value === 'object'))
+  const documents = files.flatMap(({ value }) => (typeof value === 'object' ? [value] : []))
   const secrets = new RunSecrets(testnet ? { testnet } : {}, [
     ...(keys ?? []),
-    ...written,
-    ...secretsIn({ env: process.env }),
+    ...secretsIn(documents, findSettings(testnet)),
+    ...((await attempt('the secrets to redact', () => source.secrets?.())) ?? []),
+    ...secretsOfVariables(process.env),
   ])
   const write = (path: string, value: unknown): void => {
     mkdirSync(dirname(join(folder, path)), { recursive: true })

@@ -4,18 +4,12 @@ import type { Testnet } from '../../api/testnet/testnet.ts'
 import { NodeStream } from '../../chaos/target/node-stream.ts'
 import { required } from '../../foundation/required.ts'
 import { OutputTail } from '../../foundation/text/output-tail.ts'
+import { knownSecrets } from '../../local/secrets/known.ts'
 import { readSetupAccounts } from '../../local/start/setup.ts'
 import { tailLog } from '../../local/state/log-file.ts'
 import type { NodeRecord } from '../../local/state/record.ts'
 import { ListedRuns } from '../../local/state/runs.ts'
-import {
-  controlFile,
-  experimentFile,
-  nodeConfigFile,
-  projectSecretsFile,
-  readJson,
-  supervisorLog,
-} from '../../local/state/state-folder.ts'
+import { controlFile, experimentFile, nodeConfigFile, readJson, supervisorLog } from '../../local/state/state-folder.ts'
 import type { LocalTestnet } from '../../local/state/testnets.ts'
 import type { DumpSource } from '../driver.ts'
 import { localExperiments } from '../local/watched-experiments.ts'
@@ -30,9 +24,7 @@ export function localDumpSource({ name, folder, record }: LocalTestnet): DumpSou
     'record.json': () => record && { ...record, testnet: undefined },
     'control.json': () => readJson(controlFile(folder)),
     'experiment.json': () => readJson(experimentFile(folder)),
-    // The dump learns from this file which keys to redact in the logs.
     'accounts.json': () => record && readSetupAccounts(folder, required(record.nodes[0], 'the first node').name),
-    'secrets.json': () => readJson(projectSecretsFile(folder)),
     'last-run.json': () => localExperiments(new ListedRuns(folder), name)[0],
     'supervisor.log': () => tailLog(supervisorLog(folder), MAX_LOG_LINES).join('\n'),
   }
@@ -40,7 +32,8 @@ export function localDumpSource({ name, folder, record }: LocalTestnet): DumpSou
     files[`nodes/${node.name}/config.json`] = () => readJson(nodeConfigFile(folder, node.name))
     files[`nodes/${node.name}/events.txt`] = () => readEvents(node)
   }
-  return { name, testnet: record?.testnet as Testnet | undefined, files }
+  const secrets = (): string[] => (record ? knownSecrets(folder, record) : [])
+  return { name, testnet: record?.testnet as Testnet | undefined, files, secrets }
 }
 
 async function readEvents({ address: { host, http } }: NodeRecord): Promise<string> {

@@ -9,6 +9,7 @@ import type { TrialRun } from '../../chaos/explore/trial.ts'
 import { testnetFor } from '../../chaos/faults/testnet-for.ts'
 import { findSummary } from '../../chaos/report/terminal/search-text.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
+import { secretSeedOf } from '../../testnet/secrets.ts'
 import { UsageError } from '../errors.ts'
 import { checkOutputs, replaceFile } from '../output-file.ts'
 import { PROGRAM } from '../program-names.ts'
@@ -16,8 +17,9 @@ import { dropSpareFailureData, keepFailureData, releaseFailureData } from '../ru
 import { referToFailureData } from '../run-folder/failure-notes.ts'
 import { runFiles, writeCoverage, writeEvidence, writeRecording } from '../run-folder/files.ts'
 import { type Origins, withPaths, wordFrom } from '../run-folder/paths.ts'
-import { numberedSecrets, RunSecrets, secretSeedOf } from '../run-folder/secrets.ts'
+import { RunSecrets } from '../run-folder/secrets.ts'
 import { shellLine } from '../shell-line.ts'
+import { numberedSecrets } from './numbered-secrets.ts'
 import type { CommonSettings } from './settings.ts'
 
 const SEARCH_STATE_FILE = 'search.json'
@@ -154,9 +156,8 @@ export class SearchFolder {
     // In a cluster the command of a find starts the testnet by itself, where the experiment cannot choose its defaults.
     const candidate = { testnet: this.#settings.cluster ? testnetFor(testnet, [experiment]) : testnet, experiment }
     const here = resolve(this.#path, name)
-    const safe = new RunSecrets(candidate, this.#settings.simulated ? [] : [secretSeedOf(candidate.testnet)]).documents(
-      candidate,
-    )
+    const secrets = new RunSecrets(candidate, this.#settings.simulated ? [] : [secretSeedOf(candidate.testnet)])
+    const safe = secrets.repeating(candidate, path => wordFrom(here, path))
     const documents = this.#settings.cluster ? safe : withPaths(safe, this.#origins, path => wordFrom(here, path))
     for (const file of Object.values(runFiles)) this.#remove(join(name, file))
     writeRecording(here, documents, run)

@@ -9,7 +9,7 @@ import type { Testnet } from '../../api/testnet/testnet.ts'
 import { commandEndOf } from '../../chaos/target/command-end.ts'
 import type { Commands } from '../../chaos/target/target.ts'
 import { requestSender } from '../../clients/checks/user-requests.ts'
-import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
+import { secretsOfVariables } from '../../foundation/secrets/secret-values.ts'
 import { execHere } from '../../local/exec.ts'
 import { readNodeConfig } from '../../local/state/node-config.ts'
 import { hasAttachedNodes, type TestnetRecord } from '../../local/state/record.ts'
@@ -35,7 +35,7 @@ interface KnownAccess {
 export function localCommands(folder: string, record: TestnetRecord, { ofOthers, asked }: KnownAccess): Commands {
   const { env } = process
   const inherited = withoutStale(env)
-  const secrets = secretsIn({ env })
+  const secrets = secretsOfVariables(env)
   const clientOf = (node: string) => (readNodeConfig(folder, node) as SidecarConfig).client
   let access: TestnetAccess
   return {

@@ -40,6 +40,7 @@ import { localAccess } from './access.ts'
 import { localLiveDriver } from './live.ts'
 import { localLogs, SUPERVISOR } from './logs.ts'
 import { planHere, recordHere, requireRunning } from './run.ts'
+import { withoutSecrets } from './secrets.ts'
 import { startedWith, upHere } from './up-all.ts'
 
 /**
@@ -49,7 +50,7 @@ import { startedWith, upHere } from './up-all.ts'
 export function localDriver(userEnv: NodeJS.ProcessEnv, ownRoot?: string): Driver {
   const env = ownRoot ? { ...userEnv, TRELLIS_HOME: ownRoot, TRELLIS_RUNS: rootOfRunFolders(userEnv) } : userEnv
   const root = rootOfStateFolders(env)
-  return {
+  const driver: Driver = {
     ...localLiveDriver(root, env),
     place: 'this machine',
     runsFolder: rootOfRunFolders(env),
@@ -117,6 +118,7 @@ export function localDriver(userEnv: NodeJS.ProcessEnv, ownRoot?: string): Drive
     },
     close: () => {},
   }
+  return withoutSecrets(driver, root)
 }
 
 /** Returns what `up` would create, with the addresses that the nodes would have on this machine. */

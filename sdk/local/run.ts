@@ -17,24 +17,19 @@ import { withAnyCut } from '../../chaos/runner/phases/script.ts'
 import type { ChaosTarget } from '../../chaos/target/target.ts'
 import { openRoutes } from '../../clients/families/bridges.ts'
 import { required } from '../../foundation/required.ts'
-import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
 import { upAdvice } from '../../local/advice.ts'
 import { chaosTarget } from '../../local/chaos-target.ts'
-import { readSetupAccounts } from '../../local/start/setup.ts'
+import { pathsIn, readFiles, secretsOfFiles } from '../../local/secrets/files.ts'
+import { knownSecrets } from '../../local/secrets/known.ts'
 import { testnetAsItRuns } from '../../local/state/changed-releases.ts'
 import { claimTestnet, type ExperimentClaim, queueForTestnet } from '../../local/state/experiment-claim.ts'
 import type { TestnetRecord } from '../../local/state/record.ts'
 import { listRun } from '../../local/state/runs.ts'
-import {
-  controlFile,
-  nodeConfigFile,
-  projectSecretsFile,
-  readJson,
-  rootOfStateFolders,
-} from '../../local/state/state-folder.ts'
+import { controlFile, nodeConfigFile, readJson, rootOfStateFolders } from '../../local/state/state-folder.ts'
 import { chooseTestnet, type LocalTestnet } from '../../local/state/testnets.ts'
 import { bridgesIn, experimentParts, resolveRun } from '../../testnet/experiments/experiment-parts.ts'
 import { experimentOn } from '../../testnet/experiments/heal-time.ts'
+import { findSettings } from '../../testnet/secrets.ts'
 import { assertNoNamespace } from '../documents.ts'
 import type { PlanRequest, Recording, RunRequest, StepListener } from '../driver.ts'
 import { UsageError } from '../errors.ts'
@@ -47,6 +42,7 @@ import { warnIfUnconnected } from './connection-warning.ts'
 import { saveFailedTestnets } from './failure-data.ts'
 import { noteRunAndPrepareLogs } from './logs.ts'
 import { withPrograms } from './programs.ts'
+import { secretsBeside } from './secrets.ts'
 
 const READ_SCRIPT_MS = 20
 /**
@@ -133,11 +129,14 @@ function tokensOf(folder: string, { nodes, engine }: TestnetRecord): string[] {
 
 type RunningHere = { readonly folder: string; readonly record: TestnetRecord }
 
-/** Returns the tokens, keys and secret variables that must not appear in the run's folder. */
-function secretsOf({ folder, record }: RunningHere): string[] {
-  const accounts = readSetupAccounts(folder, required(record.nodes[0], 'the first node').name)
-  const project = readJson(projectSecretsFile(folder))
-  return [...tokensOf(folder, record), ...secretsIn({ env: process.env, accounts, project })]
+/** Returns what must not appear in the run's folder. The files are read again, because they may have changed. */
+function secretsOf({ folder, record }: RunningHere, experiment: ChaosExperiment): string[] {
+  const testnet = record.testnet as Testnet
+  const ofFiles = [
+    ...secretsBeside(testnet, record.file),
+    ...secretsOfFiles(readFiles(pathsIn(experiment.spec, process.cwd())), findSettings(testnet)),
+  ]
+  return [...tokensOf(folder, record), ...knownSecrets(folder, record, ofFiles)]
 }
 
 /** Prepares the testnet for its faults. @throws PreflightFailed, LocalError */
@@ -200,6 +199,8 @@ export async function recordHere(
       const stop = one.force ?? signal
       return {
         record,
+        // A node that was wiped has been prepared again, and may have new keys.
+        secrets: all.flatMap(each => knownSecrets(each.folder, each.record)),
         logs: async () => joinLogs(names, await Promise.all(readers.map(read => read()))),
         saveData: () => whileClaimed(() => saveFailedTestnets(all, failures, one, progress, stop)),
         threads: verdict => takeThreadDumps(targets, verdict, { mayEnd: one.endsTestnet === true }, stop),
@@ -208,7 +209,7 @@ export async function recordHere(
     const close = (): void => claims.dispose()
     const [first] = all
     if (!request.experiment.spec.soak || !first) return { ...(await recordOne(request)), close }
-    const origin = { secrets: secretsOf(first), testnetFolder: dirname(first.record.file) }
+    const origin = { secrets: secretsOf(first, request.experiment), testnetFolder: dirname(first.record.file) }
     const keep = async (reported: Verdict) => await request.keepSoFar?.({ reported, ...origin })
     return { reported: await runSoak({ world: 'local', record: recordOne, keep }, request, progress, signal), close }
   } catch (error) {
@@ -245,7 +246,7 @@ async function recordOnClaimed(
   })
   const routes = await openRoutes(bridgesIn(experiment, testnet), () => bridgeCommandsHere(file))
   setFlagsFromString(RUNNER_FLAGS)
-  const secrets = [...all.flatMap(secretsOf), ...(variables?.secrets ?? [])]
+  const secrets = [...all.flatMap(each => secretsOf(each, experiment)), ...(variables?.secrets ?? [])]
   const journal = openJournal?.({ secrets, testnetFolder: dirname(file) })
   if (journal?.paths) for (const { folder } of all) listRun(folder, journal.paths)
   const record = await recordExperiment({

@@ -8,6 +8,7 @@ import { pause } from '../../foundation/async/pause.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
 import { LocalError } from '../../local/errors.ts'
 import { savedPlaceText } from '../../local/saved/manifest.ts'
+import { noteSecrets, runsPrograms } from '../../local/secrets/known.ts'
 import { type ProvisionedTestnet, type ProvisionOptions, provision } from '../../local/start/provision.ts'
 import { readyTimeoutMs } from '../../local/start/ready-timeout.ts'
 import { type Note, note, randomId } from '../../local/state/ledger.ts'
@@ -31,6 +32,7 @@ import { withScripts } from '../scripts.ts'
 import { shownPath } from '../shown-path.ts'
 import { warnIfUnconnected } from './connection-warning.ts'
 import { buildReleases, programsOf } from './programs.ts'
+import { followSecrets, progressWithout, secretsBeside, withoutSecretsOf } from './secrets.ts'
 
 const REPEAT_LINE_MS = 1_000
 const CONVERGE_TIMEOUT_MS = 90_000
@@ -80,12 +82,15 @@ export async function upOne(
   const provisioned = await provision({ root: request.root, id, ...options }, text => progress.line(text)).catch(
     error => {
       noted.forget()
-      throw error
+      throw withoutSecretsOf(testnet, options.file, error)
     },
   )
+  const { folder, record } = provisioned
+  if (runsPrograms(record)) noteSecrets(folder, secretsBeside(testnet, options.file))
   if (provisioned.resumed) progress.line(`${name} continues from the data in ${provisioned.folder}`)
   if (from) progress.line(`${name} continues from ${savedPlaceText(from.manifest, shownPath(from.path))}`)
-  return startSupervisor(request.root, provisioned, request, noted, progress, signal)
+  const secrets = followSecrets(() => [{ folder, record }])
+  return startSupervisor(request.root, provisioned, request, noted, progressWithout(secrets, progress), signal)
 }
 
 /** Deletes what an interrupted `up --from` has left, because only the saved file has these data whole. */

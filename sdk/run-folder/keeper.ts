@@ -108,6 +108,7 @@ export class EvidenceKeeper {
     const { record, reported } = recording
     this.closeJournal()
     this.#recording = { ...this.#recording, ...recording }
+    this.#secrets?.learn(recording.secrets ?? [])
     const mayHaveSecrets = !this.#hasLiveJournal && (record?.injector ?? reported?.fidelity) !== 'simulated'
     const secrets = mayHaveSecrets ? this.#learnSecrets() : undefined
     this.record = record && (secrets?.recorded(record) ?? record)
@@ -151,7 +152,7 @@ export class EvidenceKeeper {
       const { testnet, experiment, repeatedBy } = this.#request
       const { record, journal, testnetFolder } = this.#recording
       const documents = documentsOf(this.#request, record && repeatedBy?.(record))
-      const safe = (this.#secrets ?? new RunSecrets(documents)).documents(documents)
+      const safe = (this.#secrets ?? new RunSecrets(documents)).repeating(documents)
       const recorded = this.#hasLiveJournal && this.#folder ? {} : { record: this.record, journal }
       const folder = this.#folder ?? this.#createFolder(experiment.metadata.name)
       // In a container an absolute path names a file of the image, and a relative one is among the Testnet's scripts.

@@ -10,32 +10,42 @@ import { testnetText } from '../../test/fixtures/api/testnet-cases.ts'
 import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { clientPorts, sidecarConfigs } from '../../testnet/configs/sidecar-config.ts'
 import { expand } from '../../testnet/expand.ts'
-import { keysOfTestnet, numberedSecrets, RunSecrets, secretSeedOf } from './secrets.ts'
+import { secretSeedOf } from '../../testnet/secrets.ts'
+import { keysOfTestnet, RunSecrets } from './secrets.ts'
 
-const redacted = <T>(value: T): T => new RunSecrets({} as Candidate).documents(value)
+const testnetOf = (client: object, spec: object = {}) =>
+  parseDocuments(
+    testnetText({
+      chain: { protocol: 'cometbft' },
+      groups: [{ name: 'long-named-signer', role: 'miner', count: 4, client }],
+      ...spec,
+    }),
+    'net.yaml',
+    [testnetKind],
+  )[0]!.value
 
-test.each([
-  [{ env: { API_TOKEN: 'short', HOST: 'a' } }, { env: { API_TOKEN: REDACTED, HOST: 'a' } }],
-  [{ args: ['--private-key', 'abc'] }, { args: ['--private-key', REDACTED] }],
-  [
-    { env: { A_SECRET: 'long enough to be searched' }, args: ['say long enough to be searched'] },
-    { env: { A_SECRET: REDACTED }, args: [`say ${REDACTED}`] },
-  ],
-])('replaces the secret in %j', (value, expected) => expect(redacted(value)).toEqual(expected))
+test('the settings files stay in the Testnet and in the logs, and other files are left out of both', () => {
+  const hash = '9f2c4e7a1b3d5f60718293a4b5c6d7e8'
+  const settings = { 'config/config.toml': { statesync: { trust_hash: hash } }, 'app/rules.txt': `root ${hash}` }
+  const testnet = testnetOf({
+    settingsFiles: ['rules.txt'],
+    files: { ...settings, notes: 'Zk4Tq9Lm' },
+    args: ['Zk4Tq9Lm'],
+  })
+  const secrets = new RunSecrets({ testnet })
+  expect(secrets.documents(testnet).spec.groups[0]!.client).toMatchObject({
+    files: { ...settings, notes: REDACTED },
+    args: [REDACTED],
+  })
+  expect(secrets.text(`${hash} Zk4Tq9Lm`)).toBe(`${hash} ${REDACTED}`)
+})
 
-test.each([
-  { env: { RPC_PASSWORD: '{password}' } },
-  { command: ['sh', '-c', 'run --key="0x{key}"'] },
-  { args: ['--key', './key', '--jwt-secret=data/jwt.hex'] },
-  { env: { STAKE_TOKEN: 'uatom', SIGNER_KEY: 'alice', MAX_TOKENS: '1000000000', FEE_TOKEN: `0x${'a1'.repeat(20)}` } },
-  { env: { PASSWORD_FILE: 'pw', JWT_SECRET: '/run/secrets/jwt', TOKEN_DENOM: 'erc20-a1', USE_SECRET: 'true' } },
-  { args: ['--keyring-backend', 'test', '--key-type=ed25519', '--peers=tcp://a:26656,ab12@b:26656', '-u', '10:10'] },
-  { command: ['sh', '-c', 'run --password "$PASSWORD" http://user:{password}@{host}'] },
-  { files: { 'a.js': 'const token = await read()\nsend({ secret: config.secret })' } },
-  { env: { SORT_KEY: 'blockRate', TOKEN_TTL: '1h30m0s' }, args: ['http://a/tx?key=value1'] },
-  { args: ['--p2p.seeds=ab12@b:1', '--seed-node=10.0.0.1:80', '--authrpc.port=8551'], topologyKey: 'a.io/zone' },
-  { select: { seed: 'the-same-nodes-as-before' } },
-])('keeps %j, which is needed to run it again', value => expect(redacted(value)).toEqual(value))
+test('a file of `spec.scripts` with a secret is named by its path', () => {
+  const script = { path: './start.sh', text: 'echo Zk4Tq9Lm2X' }
+  const testnet = testnetOf({}, { scripts: [script, { path: './signer', text: 'Xw7Rb5Nq1' }] })
+  const repeating = new RunSecrets({ testnet }).repeating({ testnet } as Candidate)
+  expect(repeating.testnet.spec.scripts).toEqual([script, { path: './signer' }])
+})
 
 test.each([
   ['a-long-name-of-a-testnet-12ab34', 'a-long-name-of-a-testnet', ''],
@@ -43,20 +53,6 @@ test.each([
 ])('the seed of %s is secret only if the name does not give it away', (name, seed, secret) =>
   expect(secretSeedOf({ metadata: { name }, spec: { seed } } as Candidate['testnet'])).toBe(secret),
 )
-
-test('copies of a short secret are replaced in lines and sentences, unless it is a word', () => {
-  const secrets = new RunSecrets({ testnet: { env: { A_TOKEN: 'hunter2', PASSWORD: 'password' } } } as never)
-  const [line] = secrets.logs([{ at: 0, node: 'a', source: 'client', text: 'password=hunter2' }])
-  expect(line!.text).toBe(`password=${REDACTED}`)
-})
-
-test('numbered secrets are gone from all texts, and come back', () => {
-  const files = { env: { A_TOKEN: 'hunter2+', B_TOKEN: 'hunter2+ and some more' } }
-  const state = [files, { args: ['say hunter2+'] }]
-  const { hide, restore } = numberedSecrets(files)
-  expect(JSON.stringify(hide(state))).not.toMatch(/hunter|more/)
-  expect(restore(hide(state))).toEqual(state)
-})
 
 test('a key in PEM is replaced although the lines of another node lie between its own', () => {
   const lines = [
@@ -80,42 +76,19 @@ test('a record loses the secrets of its samples, and its other samples are not c
   expect(samples[1]!.status!.problem).toBe(REDACTED)
 })
 
-test.each([
-  ['PASSWORD_PROD', 'correct-horse'],
-  ['DB_PASSWORD', 'x9{Kq}7zLm2'],
-  ['TOKEN', `a1${'c3'.repeat(19)}`],
-])('%s=%s only looks harmless', (name, value) => expect(redacted({ env: { [name]: value } }).env[name]).toBe(REDACTED))
-
-const PASSWORD = 'made+up!42'
-test.each([
-  { env: { DB_URL: `postgres://app:${encodeURIComponent(PASSWORD)}@db/x` } },
-  { env: { DSN: `host=db password=${PASSWORD} port=1` } },
-  { args: [`--db=mysql://app:${PASSWORD}@db`] },
-  { args: [`https://rpc/?chain=1&apikey=${PASSWORD}&v=2`] },
-  { args: ['-u', `app:${PASSWORD}`] },
-  { args: ['-c', `DB_PASS='${PASSWORD}' run`] },
-  { args: ['-c', `curl -H "X-Api-Key: ${PASSWORD}" x`] },
-  ...['SEED', 'JWT', 'RPC_AUTH', 'KEYSTORE_PW', 'SECRET_URL'].map(name => ({ env: { [name]: PASSWORD } })),
-  { files: { 'a.json': JSON.stringify({ privateKeys: [PASSWORD] }) } },
-  { files: { 'a.json': { signingKey: PASSWORD } } },
-  { files: { 'node.key': PASSWORD } },
-  { headers: { Authorization: `Bearer ${PASSWORD}` } },
-  { files: { 'a.toml': `[db]\npassword = "${PASSWORD}"\n` } },
-  { files: { 'a.yaml': `db:\n  password: ${PASSWORD}\n` } },
-  { files: { 'a.toml': { db: { api_key: PASSWORD } } } },
-])('the password in %j is gone from the file, and from output in any encoding', testnet => {
-  const secrets = new RunSecrets({ testnet } as never)
-  expect(JSON.stringify(secrets.documents(testnet))).not.toContain('made')
-  for (const form of [PASSWORD, encodeURIComponent(PASSWORD), btoa(PASSWORD), Buffer.from(PASSWORD).toString('hex')])
+test('a secret is gone from output in any encoding', () => {
+  const password = 'made+up!42'
+  const secrets = new RunSecrets({
+    testnet: testnetOf({ env: { DB: `postgres://app:${encodeURIComponent(password)}@db/x` } }),
+  })
+  for (const form of [password, encodeURIComponent(password), btoa(password), Buffer.from(password).toString('hex')])
     expect(secrets.text(`got ${form}.`)).toBe(`got ${REDACTED}.`)
-  for (const user of ['a', 'ab', 'abc']) expect(secrets.text(btoa(`${user}:${PASSWORD}@db`))).toContain(REDACTED)
+  for (const user of ['a', 'ab', 'abc']) expect(secrets.text(btoa(`${user}:${password}@db`))).toContain(REDACTED)
 })
 
-test('the name of a node stays in the verdict, even if it is also a password', () => {
+test('the name of a node stays in the verdict, even if it is also the value of a variable', () => {
   const name = 'long-named-signer-3'
-  const group = { name: 'long-named-signer', count: 4, env: { SIGNER_KEY: name, PASSWORD: name } }
-  const secrets = new RunSecrets({ testnet: { groups: [group] } } as never)
-  expect(secrets.documents(group).env).toEqual({ SIGNER_KEY: name, PASSWORD: REDACTED })
+  const secrets = new RunSecrets({ testnet: testnetOf({ env: { SIGNER: name } }) }, [name])
   expect(secrets.recorded({ reason: `kill of ${name}` }).reason).toBe(`kill of ${name}`)
 })
 

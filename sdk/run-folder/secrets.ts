@@ -1,21 +1,18 @@
 // Keeps tokens, keys and the user's secrets out of everything that a run writes.
 
 import type { LogLine } from '../../api/observing/log-line.ts'
+import { withReferences } from '../../api/testnet/references.ts'
 import { seedOf, type Testnet } from '../../api/testnet/testnet.ts'
 import type { BlockReading } from '../../api/workload/operations.ts'
-import type { Candidate } from '../../chaos/explore/candidate.ts'
+import type { Candidate, WrittenTestnet } from '../../chaos/explore/candidate.ts'
 import type { WorkloadLists } from '../../chaos/journal/record-pieces.ts'
-import { MAX_RUN_NODES } from '../../chaos/model/testnet-facts.ts'
 import { apiPassword } from '../../clients/presets/endpoints.ts'
-import { anyOf, REDACTED, Redactor } from '../../foundation/secrets/redaction.ts'
-import { replaceSecrets, secretsIn } from '../../foundation/secrets/secret-fields.ts'
+import { REDACTED, Redactor } from '../../foundation/secrets/redaction.ts'
+import { type IsSettings, mapFields, replaceSecrets, secretsIn } from '../../foundation/secrets/secret-fields.ts'
 import { clientKeysOf } from '../../testnet/configs/placeholders.ts'
 import { expand } from '../../testnet/expand.ts'
+import { findPublic, findSettings, secretSeedOf, secretsOfTestnet } from '../../testnet/secrets.ts'
 
-/** A shorter seed can be guessed anyway. It is kept, so that the files can repeat the run. */
-const MIN_SECRET_SEED_CHARS = 16
-/** A shorter secret would be found in many words. */
-const MIN_NUMBERED_CHARS = 6
 /** Every free-text field of a record allows at least this many characters. */
 const MIN_TEXT_LIMIT = 200
 
@@ -62,6 +59,13 @@ const structuralFields: ReadonlySet<string> = new Set([
   'result',
   'cause',
   'finding',
+  'block',
+  'claimed',
+  'claimedOfParent',
+  'computed',
+  'missing',
+  'transaction',
+  'validators',
 ])
 
 /** Returns the seed of a testnet, and the private keys and the password that derive from it. */
@@ -75,78 +79,71 @@ export function keysOfTestnet(testnet: Testnet): string[] {
   ]
 }
 
-/** Returns the seed if it is a secret. Returns an empty text if it is short, or if the testnet's name gives it away. */
-export function secretSeedOf({ metadata, spec }: Candidate['testnet']): string {
-  const seed = String(spec.seed ?? '')
-  return seed.length < MIN_SECRET_SEED_CHARS || metadata.name.startsWith(seed) ? '' : seed
-}
-
-/**
- * Returns two functions for plain data. `hide` replaces the secrets of `files` with numbers, and `restore` puts them
- * back.
- */
-export function numberedSecrets(files: unknown) {
-  const secrets = secretsIn(files)
-  const names = namesIn(files).join('\n')
-  // Names are never hidden, because lists of searches read them from the state without restoring it.
-  const isHidden = (text: string): boolean => text.length >= MIN_NUMBERED_CHARS && !names.includes(text)
-  const replacing =
-    (pattern: RegExp, by: (found: string, number: string) => string) =>
-    <T>(value: T): T =>
-      JSON.parse(JSON.stringify(value), (_, each) => (typeof each === 'string' ? each.replace(pattern, by) : each))
-  return {
-    hide: replacing(anyOf(secrets.filter(isHidden)), found => `(secret ${secrets.indexOf(found)})`),
-    restore: replacing(/\(secret (\d+)\)/g, (found, number) => secrets[Number(number)] ?? found),
-  }
-}
-
-/** Returns the names of all parts of the documents, with those of the nodes of a group and of a fault's repetitions. */
-function namesIn(value: unknown): string[] {
-  if (typeof value !== 'object' || value === null) return []
-  const { name, repeat, count = repeat?.times ?? 1, env: _, files: __, ...rest } = value as NamedPart
-  const length = typeof name === 'string' ? Math.min(count, MAX_RUN_NODES) + 1 : 0
-  return [...Array.from({ length }, (_, index) => `${name}-${index}`), ...Object.values(rest).flatMap(namesIn)]
-}
-type NamedPart = Record<string, unknown> & { count?: number; repeat?: { times?: number } }
+/** A document keeps these fields whatever they contain, because they only say what it is, or where something is. */
+const placeFields: ReadonlySet<string> = new Set([
+  'apiVersion',
+  'image',
+  'path',
+  'settingsFiles',
+  'fromEnv',
+  'fromFile',
+  'envFile',
+])
+/** Such a text may be one of the fixed words of a schema, which a file of the user may happen to contain too. */
+const FIXED_WORD = /^[a-z][A-Za-z_-]{0,40}$/
+/** These fields quote a program or a command, so not even a fixed word is safe in them. */
+const QUOTING_FIELD = /^(args|commands?|error|failure|message|notes|output|problem|reason|run|text|value|version)$/
 
 /** Replaces the texts of plain data. Parts that do not change are not copied, because large runs share long lists. */
-function mapTexts<T>(value: T, replace: (text: string) => string, skipped?: ReadonlySet<string>): T {
-  const visit = (part: unknown, field: string): unknown => {
-    if (typeof part === 'string') return skipped?.has(field) ? part : replace(part)
-    if (typeof part !== 'object' || part === null) return part
-    const isList = Array.isArray(part)
-    if (isList && typeof part[0] === 'string' && skipped?.has(field)) return part
-    let copy: Record<string, unknown> | undefined
-    for (const [name, inner] of Object.entries(part)) {
-      const replaced = visit(inner, name)
-      if (Object.is(replaced, inner)) continue
-      copy ??= Object.assign(isList ? [] : {}, part) as Record<string, unknown>
-      copy[name] = replaced
-    }
-    return copy ?? part
+function mapTexts<T>(value: T, replace: (text: string) => string, skipped: ReadonlySet<string>): T {
+  const visit = (field: string, part: unknown): unknown => {
+    if (typeof part === 'string')
+      return skipped.has(field) || (FIXED_WORD.test(part) && !QUOTING_FIELD.test(field)) ? part : replace(part)
+    if (!Array.isArray(part)) return mapFields(part, visit)
+    return typeof part[0] === 'string' && skipped.has(field) ? part : mapFields(part, (_, item) => visit(field, item))
   }
-  return visit(value, '') as T
+  return visit('', value) as T
 }
 
 /** Learns the secrets of one run, and redacts them in its documents, record, verdict and logs. */
 export class RunSecrets {
   readonly #redactor = new Redactor()
-  /**
-   * Holds the texts that every report shows anyway, one on each line. They include the experiment's seed, from which
-   * the judge draws the targets again.
-   */
-  readonly #public: string
+  /** The latest line of these nodes was part of a key in PEM. */
+  readonly #nodesInKey = new Set<string>()
+  readonly #isSettings: IsSettings
+  /** The experiment's seed is public too, because the judge draws the targets from it again. */
+  readonly #isPublic: (text: string) => boolean
 
   /** Learns the secrets that are written in the documents, and those in `others`. */
-  constructor(documents: Partial<Candidate>, others: readonly string[] = []) {
-    this.#public = [...namesIn(documents), documents.experiment?.spec.seed].join('\n')
-    for (const secret of [...others, ...secretsIn(documents)]) this.#learn(secret)
+  constructor({ testnet, experiment }: Partial<Candidate>, others: readonly string[] = []) {
+    this.#isSettings = findSettings(testnet)
+    this.#isPublic = findPublic([testnet, experiment, { id: experiment?.spec.seed }])
+    this.learn([...others, ...(testnet ? secretsOfTestnet(testnet) : []), ...secretsIn(experiment, this.#isSettings)])
   }
 
-  /** Returns documents without the values of their secret fields, and without any copies of those values. */
+  /** Learns further secrets, except those that are the name of a node or of a fault. */
+  learn(secrets: readonly string[]): void {
+    for (const secret of secrets) if (!this.#isPublic(secret)) this.#redactor.learn(secret)
+  }
+
+  /** Returns documents without the values of their secret fields, and without any copies of known secrets. */
   documents<T>(value: T): T {
-    const copy = replaceSecrets(value, (text, isSuspect) => (this.#learn(text) || !isSuspect ? REDACTED : text))
-    return mapTexts(copy, text => this.#redactor.text(text))
+    const copy = replaceSecrets(value, this.#isSettings, () => REDACTED)
+    return mapTexts(copy, text => this.#redactor.text(text), placeFields)
+  }
+
+  /**
+   * Returns the files that repeat a run. They have the user's references in place of their values, and name the files
+   * of `spec.scripts` whose text is secret. `writePath` gets the absolute path of each reference.
+   */
+  repeating({ testnet, experiment }: Candidate, writePath?: (path: string) => string): Candidate {
+    const safe = this.documents({ testnet: withReferences(testnet, writePath), experiment })
+    return { ...safe, testnet: withoutRedactedScripts(safe.testnet) }
+  }
+
+  /** Returns plain data without secrets. Its names and hashes never change. */
+  data<T extends object>(value: T): T {
+    return mapTexts(value, text => this.#redactor.text(text), structuralFields)
   }
 
   /** Returns a record, one entry of a journal or a verdict without secrets. Its names and hashes never change. */
@@ -186,7 +183,7 @@ export class RunSecrets {
   /** Returns the lines without secrets. */
   logs(lines: readonly LogLine[]): LogLine[] {
     // A key in PEM takes several lines, and the redactor recognizes only its first.
-    const inKey = new Set<string>()
+    const inKey = this.#nodesInKey
     return lines.map(line => {
       const { node, text } = line
       if (inKey.has(node) && /^\s*[A-Za-z0-9+/=]+$/.test(text)) return { ...line, text: REDACTED }
@@ -195,11 +192,17 @@ export class RunSecrets {
       return { ...line, text: this.#redactor.text(text) }
     })
   }
+}
 
-  /** Learns a secret. Returns false for a public text, which must stay because it is the name of a node or a fault. */
-  #learn(text: string): boolean {
-    if (this.#public.includes(text)) return false
-    this.#redactor.learn(text)
-    return true
+/** Without its text, a script is read from its file. */
+function withoutRedactedScripts(testnet: WrittenTestnet): WrittenTestnet {
+  const { spec, others } = testnet
+  const scripts = spec.scripts?.map(({ text, ...script }) =>
+    text === undefined || text.includes(REDACTED) ? script : { ...script, text },
+  )
+  return {
+    ...testnet,
+    ...(scripts && { spec: { ...spec, scripts } }),
+    ...(others && { others: others.map(withoutRedactedScripts) }),
   }
 }

@@ -6,6 +6,7 @@ import { type ListedNode, pathPrefixOf } from '../../../api/testnet/attached.ts'
 import { isProducer } from '../../../api/testnet/roles.ts'
 import { pause } from '../../../foundation/async/pause.ts'
 import { required } from '../../../foundation/required.ts'
+import { replaceInNodeUrl } from '../../../foundation/secrets/credentials.ts'
 import { REDACTED } from '../../../foundation/secrets/redaction.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { type NodeProcess, thisProcess } from '../../../runtime/node-process.ts'
@@ -125,5 +126,5 @@ async function firstAnswer(
   }
 }
 
-/** Returns a URL without its password and query, and without a part of its path that is as long as a provider's key. */
-const shownUrl = (url: string): string => new URL(url).origin + pathPrefixOf(url).replace(/[\w-]{20,}/g, REDACTED)
+/** Returns a URL without its login and query, and without the keys in its host and path. */
+const shownUrl = (url: string): string => replaceInNodeUrl(new URL(url).origin + pathPrefixOf(url), () => REDACTED)

@@ -20,6 +20,7 @@ import { required } from '../../../foundation/required.ts'
 import { alarmSettingsOf } from '../../../testnet/configs/client-config.ts'
 import { AttachedNode, type AttachedNodeOptions } from '../../attached/node.ts'
 import { LocalError } from '../../errors.ts'
+import type { ContainerLaunch } from '../../secrets/containers.ts'
 import { appendToLog, boundLog, sizeOf, tailLog } from '../../state/log-file.ts'
 import { MAX_RECORDED_EXITS } from '../../state/record.ts'
 import { nodeDataFolder, nodeLogFile } from '../../state/state-folder.ts'
@@ -66,10 +67,10 @@ export class AttachedContainer extends AttachedNode {
 
   /**
    * Finds the container by its name, and serves its port on this machine. From then on, only its id is used. Returns
-   * its command and its environment, because its log may repeat secrets from them.
+   * its command, its environment and its mounts, because its log may repeat secrets from them.
    * @throws LocalError if the container no longer runs.
    */
-  async open(): Promise<{ command: string[]; env: Record<string, string> }> {
+  async open(): Promise<ContainerLaunch> {
     const { engine, agent, events } = this.#session
     const { name } = this.record
     const selection = required(this.#group.containers, 'the containers of group', this.#group.name)
@@ -96,7 +97,7 @@ export class AttachedContainer extends AttachedNode {
       lacks: await agent.lacksOf(id),
     })
     const env = Object.fromEntries((Config.Env ?? []).map(variable => variable.split(/=(.*)/s, 2)))
-    return { command: [info.Path, ...(info.Args ?? [])], env }
+    return { command: [info.Path, ...(info.Args ?? [])], env, mounted: info.Mounts.map(({ Source }) => Source) }
   }
 
   override async act(action: NodeAction, { until = 0 }: ActionOptions = {}): Promise<ProcessAct> {

@@ -3,11 +3,12 @@
 
 import type { Testnet } from '../../../api/testnet/testnet.ts'
 import { required } from '../../../foundation/required.ts'
-import { secretsIn } from '../../../foundation/secrets/secret-fields.ts'
+import { findSettings } from '../../../testnet/secrets.ts'
 import { downAdvice } from '../../advice.ts'
 import { LocalError } from '../../errors.ts'
+import { secretsOfContainers } from '../../secrets/containers.ts'
+import { noteSecrets } from '../../secrets/known.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
-import { projectSecretsFile, writeFileWhole } from '../../state/state-folder.ts'
 import { EngineSession } from '../engine-session.ts'
 import { readSmallFile } from '../files.ts'
 import { OWNER_LABEL, TESTNET_OF_OWNER_LABEL } from '../labels.ts'
@@ -34,7 +35,8 @@ async function refuseShared({ engine, labels }: EngineSession, sources: readonly
 
 /** Returns the site of containers that already run. Its `close` ends all faults, and leaves the containers. */
 export function attachedSite(options: SiteOptions): NodeSite {
-  const { groups } = (options.record.testnet as Testnet).spec
+  const testnet = options.record.testnet as Testnet
+  const { groups } = testnet.spec
   const sources = groups.flatMap(({ nodes = [] }) =>
     nodes.map(({ name, source }) => required(source, 'the container of node', name)),
   )
@@ -47,7 +49,7 @@ export function attachedSite(options: SiteOptions): NodeSite {
       const launches = await Promise.all(nodes.map(node => node.open())).catch(
         engineFailure('attach to the containers'),
       )
-      writeFileWhole(projectSecretsFile(session.folder), JSON.stringify({ secrets: secretsIn(launches) }))
+      noteSecrets(session.folder, secretsOfContainers(launches, findSettings(testnet)))
     },
     readFile: (id, path) => readSmallFile(session.engine, id, path),
     attach(node) {

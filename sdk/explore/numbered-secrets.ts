@@ -1,0 +1,54 @@
+// Keeps the secrets of a search's input files out of its stored state, where each has a number in its place. A search
+// that resumes takes the values from its input files again.
+
+import { referencesIn } from '../../api/testnet/references.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import { MIN_SECRET_CHARS } from '../../foundation/secrets/ordinary-values.ts'
+import { mapFields, secretFieldsOf } from '../../foundation/secrets/secret-fields.ts'
+import { findPublic, findSettings, secretSeedOf } from '../../testnet/secrets.ts'
+
+const NUMBERED = /\(secret (\d+)\)/g
+
+const mapTexts = (value: unknown, replace: (text: string) => string): unknown =>
+  typeof value === 'string' ? replace(value) : mapFields(value, (_, inner) => mapTexts(inner, replace))
+
+/**
+ * Returns two functions for plain data that has the input files in its field `subject`. `hide` replaces the secrets of
+ * these files with numbers, and `restore` puts them back.
+ */
+export function numberedSecrets(subject: Readonly<Record<string, unknown>>) {
+  const testnet = subject['the testnet'] as Testnet | undefined
+  const ofTestnet = testnet ? [...referencesIn(testnet).map(({ text }) => text), secretSeedOf(testnet)] : []
+  // Names are never hidden, because lists of searches read them from the state without restoring it.
+  const isPublic = findPublic(subject)
+  const secrets = [...new Set([...secretFieldsOf(subject, findSettings(testnet)), ...ofTestnet])]
+    .filter(secret => secret.length >= MIN_SECRET_CHARS && !isPublic(secret))
+    .sort((a, b) => b.length - a.length)
+  const hideIn = (text: string): string =>
+    secrets.reduce((rest, secret, number) => rest.replaceAll(secret, `(secret ${number})`), text)
+  return {
+    hide: <T>(value: T): T => (secrets.length > 0 ? (mapTexts(value, hideIn) as T) : value),
+    restore<T extends { readonly subject: unknown }>(stored: T): T {
+      const values = new Map(numberedValues(stored.subject, subject))
+      const restoreIn = (text: string): string => text.replace(NUMBERED, (found, number) => values.get(number) ?? found)
+      return values.size > 0 ? (mapTexts(stored, restoreIn) as T) : stored
+    },
+  }
+}
+
+/**
+ * Returns what `now` has in the places at which `stored` has numbers. So the state can be restored whichever secrets
+ * the release that stored it has hidden.
+ */
+function numberedValues(stored: unknown, now: unknown): [number: string, value: string][] {
+  if (typeof stored === 'object' && stored !== null)
+    return Object.entries(stored).flatMap(([field, inner]) =>
+      numberedValues(inner, (now as Record<string, unknown> | undefined)?.[field]),
+    )
+  if (typeof stored !== 'string' || typeof now !== 'string') return []
+  const numbers = [...stored.matchAll(NUMBERED)].map(([, number = '']) => number)
+  if (numbers.length === 0) return []
+  const between = stored.split(NUMBERED).filter((_, index) => index % 2 === 0)
+  const [, ...values] = new RegExp(`^${between.map(text => RegExp.escape(text)).join('(.+?)')}$`, 's').exec(now) ?? []
+  return values.map((value, index) => [numbers[index] ?? '', value])
+}
