@@ -11,6 +11,7 @@ import { configFiles, readConfig } from './config.ts'
 import { stayDormant } from './dormant.ts'
 import { openNodeData } from './host/data-version.ts'
 import { Log } from './observe/log.ts'
+import { keepLogBounded, LOG_FILE_VARIABLE } from './observe/log-rotation.ts'
 import { RosterWatch } from './roster-watch.ts'
 import { logFailure } from './start-errors.ts'
 
@@ -52,6 +53,10 @@ const fail = (error: unknown): never => process.exit(logFailure(error, log))
 /** Runs until the node exits. */
 export function runProcess<Config extends Common & Roster, R extends Roster>(parts: ProcessParts<Config, R>): void {
   process.on('uncaughtException', fail).on('unhandledRejection', fail)
+  const logFile = process.env[LOG_FILE_VARIABLE]
+  if (logFile) keepLogBounded(logFile)
+  // No program that this process starts may rotate the file too.
+  delete process.env[LOG_FILE_VARIABLE]
   run(parts).catch(fail)
 }
 

@@ -25,6 +25,11 @@ const STAMP = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z) (client|trellis) /
 /** Returns what precedes the text of a line in a log file. */
 export const logStamp = (at: number, source: LogLine['source']): string => `${new Date(at).toISOString()} ${source} `
 
+/** Returns the text of the line with which Trellis marks a place at which a log has lost lines. */
+export const gapText = (why: string): string => `lines are missing here: ${why}`
+
+export const marksGap = ({ source, text }: LogLine): boolean => source === 'trellis' && text.startsWith(gapText(''))
+
 /** Returns the lines of one node as the text of a file, which `parseLog` reads. */
 export const formatLog = (lines: readonly Omit<LogLine, 'node'>[]): string =>
   lines.map(({ at, source, text }) => `${logStamp(at, source)}${text}\n`).join('')

@@ -5,13 +5,14 @@ import { fstatSync, openSync, readFileSync, writeSync } from 'node:fs'
 import type { Server } from 'node:net'
 import { setFlagsFromString } from 'node:v8'
 import type { ActionOptions, NodeAction } from '../../api/control/node-action.ts'
-import { logStamp, logText } from '../../api/observing/log-line.ts'
+import { gapText, logStamp, logText } from '../../api/observing/log-line.ts'
 import { exitLine, type ProcessExit } from '../../api/observing/node-exit.ts'
 import { MAX_CONNECTIONS } from '../../foundation/net/http-listener.ts'
 import { required } from '../../foundation/required.ts'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
 import type { PortHandlers } from '../../runtime/dormant.ts'
+import { keepLogBounded } from '../../runtime/observe/log-rotation.ts'
 import { daemonMark, killDaemons } from '../../runtime/supervisor/daemons.ts'
 import { NodeSupervisor, type ProcessStatus } from '../../runtime/supervisor/node-supervisor.ts'
 import { Sidecar, type SidecarParts } from './sidecar.ts'
@@ -79,11 +80,15 @@ export function serveTestnet() {
 function superviseNode(node: SharedNode, parent: RpcConnection<SharedReports>, isStarting: () => boolean) {
   const { name, folder } = node
   const log = openSync(node.logFile, 'a', 0o600)
+  keepLogBounded(node.logFile)
+  let hasLostLines = false
   const write = (output: string | Buffer): void => {
     try {
-      writeSync(log, Buffer.from(output))
+      if (hasLostLines) writeSync(log, `\n${logStamp(Date.now(), 'trellis')}${gapText('the disk was full')}\n`)
+      const bytes = Buffer.from(output)
+      hasLostLines = writeSync(log, bytes) < bytes.length
     } catch {
-      // The disk is full, and the log is the only place to say so.
+      hasLostLines = true
     }
   }
   const place = { write, env: daemonMark(folder), outerPid: node.enter && outerPid }

@@ -4,7 +4,7 @@ import { PassThrough } from 'node:stream'
 import { finished } from 'node:stream/promises'
 import { withoutControls } from '../../foundation/text/printable.ts'
 import { OutputLines } from '../../runtime/supervisor/output-lines.ts'
-import { appendToLog } from '../state/log-file.ts'
+import { appendToLog, boundLog } from '../state/log-file.ts'
 import { type Engine, engineMessage } from './engine.ts'
 
 interface LogOptions {
@@ -32,6 +32,7 @@ export async function copyContainerLog(
 ): Promise<void> {
   const write = (text: string): void => {
     try {
+      boundLog(path)
       appendFileSync(path, text, { mode: 0o600 })
     } catch {
       // The disk is full, or the testnet's folder is gone.

@@ -1,46 +1,12 @@
 // The log files of nodes. A node appends to its file directly, so that a slow or dead testnet supervisor cannot block
-// it. The testnet supervisor limits the size by copying the file and truncating it, which works in append mode.
-import {
-  appendFileSync,
-  closeSync,
-  copyFileSync,
-  existsSync,
-  openSync,
-  readSync,
-  renameSync,
-  statSync,
-  truncateSync,
-} from 'node:fs'
+// it.
+import { appendFileSync } from 'node:fs'
 import { asWritten, logStamp, logText } from '../../api/observing/log-line.ts'
+import { readAt, sizeOf } from '../../runtime/observe/log-rotation.ts'
 
-/** The file is truncated beyond this size. One older copy is kept, so a node's logs take about twice this. */
-const MAX_LOG_BYTES = 16 * 1024 * 1024
-/** This much of the very first copy is kept, because it shows the start of the node. */
-const BEGINNING_BYTES = 1024 * 1024
+export { boundLog, readAt, sizeOf } from '../../runtime/observe/log-rotation.ts'
+
 const TAIL_BYTES = 64 * 1024
-
-/** Returns the files with the earlier lines of a log. `beginning` exists once lines after it have been deleted. */
-export const logCopies = (path: string) => ({ beginning: `${path}.0`, older: `${path}.1` })
-
-/**
- * Truncates the file if it is too large, and returns whether it did. Lines that are written between the copy and the
- * truncation may be lost.
- */
-export function boundLog(path: string, maxBytes: number = MAX_LOG_BYTES): boolean {
-  if (sizeOf(path) <= maxBytes) return false
-  const { beginning, older } = logCopies(path)
-  try {
-    if (existsSync(older) && !existsSync(beginning)) {
-      renameSync(older, beginning)
-      truncateSync(beginning, Math.min(sizeOf(beginning), BEGINNING_BYTES))
-    }
-    copyFileSync(path, older)
-  } catch {
-    // Truncates even when the copy fails on a full disk, because that frees space.
-  }
-  truncateSync(path, 0)
-  return true
-}
 
 /** Appends a line of Trellis itself. If the node has left its last line unfinished, this starts a new one. */
 export function appendToLog(path: string, at: number, text: string): void {
@@ -68,28 +34,4 @@ export function tailLog(path: string, lines: number, from = 0): string[] {
   // The first line may be incomplete.
   if (length < added) all.shift()
   return asWritten(all).slice(-lines)
-}
-
-/** Returns the size of the file in bytes, or 0 if it cannot be read. */
-export function sizeOf(path: string): number {
-  try {
-    return statSync(path).size
-  } catch {
-    return 0
-  }
-}
-
-/** Returns up to `length` bytes from this offset. The buffer is empty if the file cannot be read. */
-export function readAt(path: string, offset: number, length: number): Buffer {
-  try {
-    const fd = openSync(path, 'r')
-    try {
-      const buffer = Buffer.alloc(length)
-      return buffer.subarray(0, readSync(fd, buffer, 0, length, offset))
-    } finally {
-      closeSync(fd)
-    }
-  } catch {
-    return Buffer.alloc(0)
-  }
 }

@@ -1,11 +1,12 @@
 // Reads the logs of a testnet on this machine from the files of its nodes.
 import { appendFileSync, statSync } from 'node:fs'
-import { type LogLine, parseLog } from '../../api/observing/log-line.ts'
+import { gapText, type LogLine, parseLog } from '../../api/observing/log-line.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
-import { logCopies, readAt, sizeOf, tailLog } from '../../local/state/log-file.ts'
-import { followLogs } from '../../local/state/log-follow.ts'
+import { readAt, sizeOf, tailLog } from '../../local/state/log-file.ts'
+import { endOfLog, followLogs, type LogPiece, type LogPlace, readLogUpTo } from '../../local/state/log-follow.ts'
 import type { TestnetRecord } from '../../local/state/record.ts'
 import { nodeLogFile, runTimesFile, supervisorLog } from '../../local/state/state-folder.ts'
+import { logCopies } from '../../runtime/observe/log-rotation.ts'
 import type { LogRequest, OnLines } from '../driver.ts'
 import { byTime, mergeLogs, noticeAt, withoutRuns } from '../logs/merge.ts'
 import { hasAllChosen, isFromSource, selectLines } from '../logs/select.ts'
@@ -20,9 +21,8 @@ type LoggingTestnet = Pick<TestnetRecord, 'nodes'>
 
 interface LogFile {
   readonly node: string
-  readonly path: string
-  /** This was the file's size when it was first examined. Later lines are not read. */
-  readonly size: number
+  /** This was the file's end when it was first examined. Later lines are not read. */
+  readonly end: LogPlace
   parse(text: string): LogLine[]
 }
 
@@ -46,7 +46,7 @@ export async function localLogs(
   onLines(mergeLogs(files.map(file => ({ size: wholeSize(file), read: () => read(file) }))))
   if (!request.follow) return
   await followLogs(files, signal, added => {
-    const lines = added.flatMap(({ file, text }) => file.parse(text))
+    const lines = added.flatMap(piece => linesOf(piece.file, piece))
     onLines(lines.filter(line => isFromSource(line, request)).sort(byTime))
   })
 }
@@ -86,26 +86,25 @@ function logFile(node: string, path: string, source: LogLine['source']): LogFile
   const lastWrite = (): number => Math.round(statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Date.now())
   return {
     node,
-    path,
-    size: sizeOf(path),
+    end: endOfLog(path),
     parse: text => parseLog(text, node, { source, endAt: lastWrite() }),
   }
 }
 
-const wholeSize = ({ path, size }: LogFile): number => size + sizeOf(logCopies(path).older)
+const wholeSize = ({ end }: LogFile): number => end.offset + sizeOf(logCopies(end.path).older)
 
 /** Returns the whole lines among the last `END_BYTES` of the file. */
-function readEnd({ path, size, parse }: LogFile): LogLine[] {
-  const text = readAt(path, Math.max(0, size - END_BYTES), Math.min(size, END_BYTES)).toString()
-  return parse(size > END_BYTES ? text.slice(text.indexOf('\n') + 1) : text)
+function readEnd({ end: { path, offset }, parse }: LogFile): LogLine[] {
+  const text = readAt(path, Math.max(0, offset - END_BYTES), Math.min(offset, END_BYTES)).toString()
+  return parse(offset > END_BYTES ? text.slice(text.indexOf('\n') + 1) : text)
 }
 
-/** Returns all lines that rotation has kept: the beginning of the log, the older file and the current one. */
-function readWhole({ path, size, parse }: LogFile): LogLine[] {
-  const textOf = (file: string, bytes = sizeOf(file)): string => readAt(file, 0, bytes).toString()
-  const copies = logCopies(path)
-  const beginning = textOf(copies.beginning)
-  const first = parse(beginning.slice(0, beginning.lastIndexOf('\n') + 1))
-  const gap = first.slice(-1).map(last => noticeAt(last, 'lines were deleted here: the log file grew too large'))
-  return [...first, ...gap, ...parse(`${textOf(copies.older)}\n${textOf(path, size)}`)]
+/** Returns all lines that rotation has kept. */
+const readWhole = (file: LogFile): LogLine[] => readLogUpTo(file.end).flatMap(piece => linesOf(file, piece))
+
+/** A gap has the time of the line after it, so that it is shown whenever that line is the first since some time. */
+function linesOf({ node, parse }: LogFile, { text, isAfterGap }: LogPiece): LogLine[] {
+  const lines = parse(text)
+  if (!isAfterGap) return lines
+  return [noticeAt({ at: lines[0]?.at ?? Date.now(), node }, gapText('the log file grew too large')), ...lines]
 }

@@ -1,5 +1,5 @@
 // Selects the lines that `trellis logs` shows, on this machine and in a cluster.
-import type { LogLine } from '../../api/observing/log-line.ts'
+import { type LogLine, marksGap } from '../../api/observing/log-line.ts'
 
 export interface LogSelection {
   readonly source: LogLine['source'] | 'all'
@@ -9,8 +9,9 @@ export interface LogSelection {
   readonly since?: ((now: number) => number) | undefined
 }
 
+/** A gap concerns all sources. */
 export const isFromSource = (line: LogLine, { source }: LogSelection): boolean =>
-  source === 'all' || line.source === source
+  source === 'all' || line.source === source || marksGap(line)
 
 /** Returns the chosen lines of one node. */
 export function selectLines(lines: readonly LogLine[], selection: LogSelection, now: number): LogLine[] {

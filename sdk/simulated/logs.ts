@@ -3,7 +3,7 @@
 
 import { join } from 'node:path'
 import { readJsonLogLine } from '../../api/observing/json-log.ts'
-import { isAboutFaults, jsonLogText, type LogLine } from '../../api/observing/log-line.ts'
+import { gapText, isAboutFaults, jsonLogText, type LogLine } from '../../api/observing/log-line.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { type SimulationJob, WITNESSED } from '../../chaos/runner/simulation-job.ts'
 import { required } from '../../foundation/required.ts'
@@ -33,11 +33,10 @@ function readLines(path: string): LogLine[] {
   const size = sizeOf(path)
   if (size <= 2 * PART_BYTES) return parse(readAt(path, 0, size))
   const first = parse(readAt(path, 0, PART_BYTES))
-  const gap = noticeAt(
-    required(first.at(-1), 'the last line before the gap'),
-    'lines of all nodes were left out here: the logs are too long',
-  )
-  return [...first, gap, ...parse(readAt(path, size - PART_BYTES, PART_BYTES))]
+  const last = parse(readAt(path, size - PART_BYTES, PART_BYTES))
+  const { at } = required(last[0], 'the first line after the gap')
+  const nodes = new Set([...first, ...last].map(({ node }) => node))
+  return [...first, ...nodes.values().map(node => noticeAt({ at, node }, gapText('the logs are too long'))), ...last]
 }
 
 const parse = (bytes: Buffer): LogLine[] =>
