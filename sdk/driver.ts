@@ -104,7 +104,7 @@ export interface Driver {
    */
   genesis(testnet: string, signal: AbortSignal): Promise<Genesis | undefined>
   /** Returns the record and the verdict of an experiment that has ended on the testnet. */
-  finishedRun(testnet: string, experiment: string, signal: AbortSignal): Promise<FinishedRun>
+  finishedRun(testnet: string, experiment: string, signal: AbortSignal): Promise<FinishedRun | StoredReport>
   readonly control: ExperimentControl
   /** This is absent in a cluster, because a browser cannot reach pods. */
   readonly browsers?: BrowserAccess
@@ -297,6 +297,11 @@ interface FinishedRun {
   readonly verdict: Verdict
   readonly logs?: readonly LogLine[] | undefined
   readonly threads?: readonly ThreadDump[] | undefined
+}
+
+/** The HTML report in the folder of a run, which is all that is left to show if its record cannot be read. */
+interface StoredReport {
+  readonly page: string
 }
 
 interface AbortedExperiment {

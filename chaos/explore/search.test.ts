@@ -311,3 +311,17 @@ test.each([2, 5, 9, 14, 25])(
     expect(runs.passed + runs.failed).toBe(24)
   },
 )
+
+test('a failure whose experiment a later release refuses stays in the report, and does not run again', async () => {
+  const { state } = await explore(longCut, { finds: 1, timeLimitAt: 12 })
+  const find = state.finds[0]!
+  const { experiment, testnet } = find.candidate
+  const faults = [{ name: 'cut', select: { names: ['nobody'] }, duration: '5s', pause: {} }]
+  const candidate = { testnet, experiment: { ...experiment, spec: { ...experiment.spec, faults } } }
+  Object.assign(find, { candidate, isShrunk: false, isRepeatable: true })
+  state.finds.length = 1
+  state.toConfirm.splice(0, Infinity, { ...find, name: 'unconfirmed/halt-1', finding: 'halt' })
+  const resumed = await explore(longCut, { from: state, finds: 1 })
+  expect(resumed).toMatchObject({ order: [], result: 'failed', finds: [{ folder: find.name }] })
+  expect(resumed.unconfirmed.at(-1)?.why).toMatch(/^it can no longer run: .*nobody/)
+})

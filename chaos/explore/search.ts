@@ -96,6 +96,7 @@ export async function search(
   const { furtherShare = FURTHER_SHARE } = plan
   const hasEnoughFinds = (): boolean => distinctFinds(state).length >= plan.finds
   const resumed = [...state.unfinished]
+  const refused = setAsideRefused(state, executor)
   const running = { drawn: 0, further: 0, steps: 0 }
   /** Cancels the drawn runs in progress. They begin again later. */
   let drawing = new AbortController()
@@ -166,7 +167,7 @@ export async function search(
       drawing.abort()
       drawing = new AbortController()
     }
-    const find = nextFind(state, executor.hasTimeFor(RESERVED_RUNS))
+    const find = nextFind(state, refused, executor.hasTimeFor(RESERVED_RUNS))
     const step = running.steps === 0 ? nextStep(state, find, furtherFor(find), listener) : undefined
     // While a step goes on, its share of the jobs stays reserved, even between two of its runs.
     const taken = running.drawn + Math.max(running.further, running.steps > 0 ? furtherJobs() : 0)
@@ -186,6 +187,19 @@ export async function search(
  */
 const isUrgent = ({ candidate, parent, isRepeatable, isShrunk, refusals }: Confirmed): boolean =>
   !parent && isRepeatable !== false && !isShrunk && refusals < MAX_URGENT_REFUSALS && hasLongList(candidate)
+
+/**
+ * A later release may refuse an experiment that an earlier one has run. Such a failure stays in the report, but does not
+ * run again. Returns the finds among them.
+ */
+function setAsideRefused(state: SearchState, { check }: SearchExecutor): Set<Confirmed> {
+  for (const failure of state.toConfirm.splice(0)) {
+    const checked = check(failure.candidate)
+    if (typeof checked !== 'string') state.toConfirm.push(failure)
+    else state.unconfirmed.push({ ...failure, why: `it can no longer run: ${checked}`, failsAnyway: false })
+  }
+  return new Set(state.finds.filter(({ candidate }) => typeof check(candidate) === 'string'))
+}
 
 const hasPassedOn = ({ passedOn }: SearchState, testnet: Candidate['testnet']): boolean =>
   passedOn.some(other => JSON.stringify(other) === JSON.stringify(testnet))
@@ -243,9 +257,9 @@ function explains(find: Confirmed, failure: UnconfirmedFailure, executor: Search
   if (errorWords(find).size > 0) return true
   if (suspectsOtherTypes(failure, find)) return false
   // For a find with one stage, only the failure's last stage is compared, because the failure showed there.
-  const kinds = (stagesIn(find.candidate).length > 1 ? kindsOf : kindsOfLastStage)(
-    checkedOf(executor, failure.candidate),
-  )
+  const checked = executor.check(failure.candidate)
+  if (typeof checked === 'string') return false
+  const kinds = (stagesIn(find.candidate).length > 1 ? kindsOf : kindsOfLastStage)(checked)
   return find.triggers.some(trigger => trigger.every(kind => kinds.includes(kind)))
 }
 
@@ -367,12 +381,13 @@ function nextStep(
  * Returns the find whose turn it is: one to try again or to shrink, or else one to repeat. Finds that are related to
  * another wait for all that have their own folder.
  */
-function nextFind({ finds, toConfirm }: SearchState, mayShrink: boolean): Confirmed | undefined {
+function nextFind(state: SearchState, refused: ReadonlySet<Confirmed>, mayShrink: boolean): Confirmed | undefined {
+  const finds = state.finds.filter(find => !refused.has(find))
   const turnAmong = (among: readonly Confirmed[]) =>
     among.find(
       ({ isRepeatable, isShrunk }) => isRepeatable === undefined || (isRepeatable && !isShrunk && mayShrink),
     ) ?? among.find(({ isRepeatable, of }) => isRepeatable && of < REPETITIONS)
-  if (toConfirm.length > 0) return undefined
+  if (state.toConfirm.length > 0) return undefined
   return finds.find(isUrgent) ?? turnAmong(distinctFinds({ finds })) ?? turnAmong(finds)
 }
 

@@ -3,6 +3,7 @@
 
 import { type Command, InvalidArgumentError, Option } from 'commander'
 import { nearestOf } from '../../api/parsing/explain.ts'
+import { resultFormat } from '../../api/results/format.ts'
 import type { SearchKind, SearchReport } from '../../api/results/search.ts'
 import { exitCodes } from '../../api/results/verdict.ts'
 import { duration } from '../../api/values/units.ts'
@@ -107,7 +108,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
       writeReport('junit', flags, () => searchJunit(report))
       terminal.out(
         output === 'json' || output === 'yaml'
-          ? encodeOutput(report, output)
+          ? encodeOutput(resultFormat.stamp(report), output)
           : searchText(report, verb, lineOptionsFor(terminal)),
       )
       setExit(exitCodes[report.result] as ExitCode)

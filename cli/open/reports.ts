@@ -14,8 +14,8 @@ export async function serveReport(
 ): Promise<void> {
   try {
     const signal = AbortSignal.timeout(READ_TIMEOUT_MS)
-    const { record, verdict, logs, threads } = await driver.finishedRun(testnet, experiment, signal)
-    const html = verdictHtml(record, verdict, logs, { threads })
+    const run = await driver.finishedRun(testnet, experiment, signal)
+    const html = 'page' in run ? run.page : verdictHtml(run.record, run.verdict, run.logs, { threads: run.threads })
     response.writeHead(200, { ...headers, 'content-type': 'text/html; charset=utf-8' }).end(html)
   } catch (error) {
     response

@@ -14,7 +14,8 @@ import { required } from '../../foundation/required.ts'
 import { NewerFormatError } from '../../foundation/stored-format.ts'
 import { fromSystemError, LocalError } from '../errors.ts'
 import { packFiles } from '../pack-files.ts'
-import { manifestSchema, type SavedFile, savedFormat } from './manifest.ts'
+import { savedFormat } from './format.ts'
+import { manifestSchema, type SavedFile } from './manifest.ts'
 
 const MANIFEST = 'manifest.json'
 const MAX_MANIFEST_BYTES = 16 * 2 ** 20

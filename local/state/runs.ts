@@ -4,6 +4,7 @@
 import { appendFileSync, existsSync } from 'node:fs'
 import { StringDecoder } from 'node:string_decoder'
 import { z } from 'zod'
+import { resultFormat } from '../../api/results/format.ts'
 import type { Verdict } from '../../api/results/verdict.ts'
 import { JournalReader } from '../../chaos/journal/lines.ts'
 import { ProgressFold } from '../../chaos/progress/fold.ts'
@@ -100,7 +101,7 @@ export class FollowedRun {
   /** Returns the verdict of a run that has ended; undefined when its process has left none. */
   readVerdict(): Verdict | undefined {
     try {
-      return readJson(this.listed.verdict) as Verdict | undefined
+      return resultFormat.open(readJson(this.listed.verdict)) as Verdict | undefined
     } catch {
       return undefined
     }

@@ -7,8 +7,9 @@ import { requestText } from '../../foundation/net/http-request.ts'
 import { readNodeConfig } from '../../local/state/node-config.ts'
 import { chooseTestnet, listTestnets } from '../../local/state/testnets.ts'
 import type { BrowserAccess, LiveDriver } from '../driver.ts'
-import { readRunFolder } from '../run-folder/files.ts'
+import { runFiles } from '../run-folder/files.ts'
 import { pastRuns, rootOfRunFolders } from '../run-folder/store.ts'
+import { describeUnreadVerdict, readRunFile, readWhatOpens } from '../run-folder/stored-run.ts'
 import { listLibraryEntries } from '../watch/library.ts'
 import { startHere } from '../watch/start-experiment.ts'
 import { abortHere } from './abort.ts'
@@ -37,11 +38,14 @@ export function localLiveDriver(root: string, env: NodeJS.ProcessEnv): LiveDrive
     },
     genesis: async testnet => firstConfig(root, testnet)?.genesis,
     finishedRun: async (testnet, experiment) => {
-      const last = pastRuns(rootOfRunFolders(env)).find(
-        ({ verdict }) => verdict?.testnet.split(', ').includes(testnet) && verdict.experiment === experiment,
-      )
-      const { record, verdict, logs, threads } = last ? readRunFolder(last.folder) : {}
+      const last = pastRuns(rootOfRunFolders(env)).find(({ folder, verdict }) => {
+        const about = verdict ?? describeUnreadVerdict(folder)?.headline
+        return about?.testnet.split(', ').includes(testnet) && about.experiment === experiment
+      })
+      const { record, verdict, logs, threads } = last ? readWhatOpens(last.folder) : {}
       if (record && verdict) return { record, verdict, logs, threads }
+      const page = readRunFile(last?.folder, runFiles.report)
+      if (page !== undefined) return { page }
       throw new Error('no folder has its record; `trellis chaos list` shows the runs that are kept')
     },
     browsers: browserAccess(root),

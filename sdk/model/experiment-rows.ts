@@ -1,4 +1,5 @@
 // Builds the rows of `trellis chaos list`, which have the same fields on this machine and in a cluster.
+
 import { type ExperimentStatus, endPhases, experimentPhases } from '../../api/cluster/status.ts'
 import type { Verdict } from '../../api/results/verdict.ts'
 import type { JournalProgress } from '../../chaos/progress/progress.ts'
@@ -6,6 +7,7 @@ import type { ExperimentClaim } from '../../local/state/experiment-claim.ts'
 import type { StoredExperiment } from '../../operator/chaos/stored-experiment.ts'
 import { testnetOf } from '../../operator/chaos/stored-experiment.ts'
 import type { PastRun } from '../run-folder/store.ts'
+import type { UnreadVerdict } from '../run-folder/stored-run.ts'
 
 export interface ExperimentRow {
   readonly name: string
@@ -89,7 +91,27 @@ export const pastRow = (
   folder,
 })
 
-const phaseOf = ({ result, soak }: Pick<Verdict, 'result' | 'soak'>): string =>
+/** Returns the row of a past run whose verdict is damaged, or from a newer release. Its message says which. */
+export const unreadRow = (
+  { name, folder, endedAt }: Omit<PastRun, 'verdict'>,
+  { problem, headline }: UnreadVerdict,
+  now: number,
+): ExperimentRow => ({
+  name,
+  namespace: '',
+  testnet: headline?.testnet ?? '',
+  phase: phaseOf({ result: headline?.result ?? 'unknown' }),
+  reason: '',
+  message: headline ? `${headline.reason}; ${problem}` : problem,
+  healTime: null,
+  deepestReorg: null,
+  fidelity: null,
+  ageMs: now - endedAt,
+  pid: null,
+  folder,
+})
+
+const phaseOf = ({ result, soak }: { readonly result: string } & Pick<Verdict, 'soak'>): string =>
   soak?.isRunning ? 'Running' : result.replace(/^./, letter => letter.toUpperCase())
 
 /** Sorts the rows. Running experiments come first, by phase, and then finished ones, the newest first. */

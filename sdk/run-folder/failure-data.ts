@@ -7,10 +7,12 @@ import { basename, join } from 'node:path'
 import { memoryBytes } from '../../api/values/quantity.ts'
 import { byteText, plural } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
+import { savedFormat } from '../../local/saved/format.ts'
 import { rootOfStateFolders } from '../../local/state/state-folder.ts'
 import { draftOf } from '../../local/state/temporary.ts'
 import { UsageError } from '../errors.ts'
 import { shownPath } from '../shown-path.ts'
+import { isOfNewerRelease } from '../stored-header.ts'
 import {
   dataOfKeptRuns,
   isAsNoted,
@@ -106,6 +108,7 @@ export function pruneFailureData({ root, maxBytes, runsFolder }: FailureStore, a
   const rankOf = ({ file, isSpare }: StoredFile): number => (file === added ? -1 : Number(isSpare))
   const counted = files
     .filter(({ file, isSpare }) => isSpare || !(ofKeptRuns.has(file) || isStillWanted(file)))
+    .filter(({ file }) => !isOfNewerRelease(file, savedFormat))
     .sort((a, b) => rankOf(a) - rankOf(b) || b.savedAt - a.savedAt)
   const deleted: string[] = []
   let total = 0

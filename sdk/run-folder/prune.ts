@@ -13,6 +13,7 @@ import { forgetReferences } from './failure-notes.ts'
 import { runFiles } from './files.ts'
 import { isBeingWritten, sizeIfUnchanged } from './mark.ts'
 import { pastRuns } from './store.ts'
+import { hasNewerRecord } from './stored-run.ts'
 
 /** Failed runs are limited only by the bytes. Each other result has its own count. */
 const KEPT = { ofEachResult: 50, bytes: 1024 ** 3 }
@@ -28,7 +29,8 @@ export function pruneRunFolders(root: string, spared: string, now: number, kept 
   let bytes = runs.reduce((sum, run) => sum + run.bytes, 0)
   const deleted: typeof runs = []
   const remove = (run: (typeof runs)[number]): void => {
-    if (run.folder === spared || (run.result === 'killed' && !hasIntactJournal(run.folder))) return
+    if (run.folder === spared || hasNewerRecord(run.folder)) return
+    if (run.result === 'killed' && !hasIntactJournal(run.folder)) return
     forgetReferences(run.folder)
     if (deleteFolder(run.folder)) deleted.push(run)
     bytes -= run.bytes

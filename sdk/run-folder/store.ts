@@ -81,6 +81,7 @@ export function wasKilled(folder: string, verdict: Verdict | undefined): boolean
   return !existsSync(join(folder, runFiles.verdict)) || readRunVerdict(folder)?.soak?.isRunning === true
 }
 
-/** Whether the run is of this experiment. Without a verdict, only the name of its folder says so. */
-export const isRunOf = (experiment: string, { name, verdict }: PastRun): boolean =>
-  (verdict?.experiment ?? name.replace(/^\d+-\d+-/, '')) === experiment
+/** Returns the name of the run's experiment. Without a verdict, only the name of its folder says it. */
+export const experimentOf = ({ name, verdict }: PastRun): string => verdict?.experiment ?? name.replace(/^\d+-\d+-/, '')
+
+export const isRunOf = (experiment: string, run: PastRun): boolean => experimentOf(run) === experiment

@@ -5,16 +5,28 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Command } from 'commander'
 import { required } from '../../../foundation/required.ts'
+import { NewerFormatError } from '../../../foundation/stored-format.ts'
 import type { Recording, StepListener } from '../../../sdk/driver.ts'
+import { UsageError } from '../../../sdk/errors.ts'
+import { describeFailure } from '../../../sdk/failure.ts'
 import { numberedFile } from '../../../sdk/output-file.ts'
 import { secondsOf } from '../../../sdk/recorded-run.ts'
 import { judgeRecording, type RunResult, storeRecord } from '../../../sdk/run.ts'
 import { recordFiles, runFiles } from '../../../sdk/run-folder/files.ts'
 import { rootOfRunFolders } from '../../../sdk/run-folder/store.ts'
+import { readRunFile, type UnreadVerdict } from '../../../sdk/run-folder/stored-run.ts'
+import { shownPath } from '../../../sdk/shown-path.ts'
 import type { SetExit } from '../../exit-codes.ts'
 import type { Terminal } from '../../terminal.ts'
 import { addPlaceOptions, type PlaceOptions } from '../place.ts'
-import { addReportOptions, checkReports, type ReportOptions, reportRun, reportSuiteResult } from './reports.ts'
+import {
+  addReportOptions,
+  checkReports,
+  type ReportOptions,
+  reportRun,
+  reportSuiteResult,
+  writeReport,
+} from './reports.ts'
 import { findRun, notesTo, RUN_ARGUMENT, type StoredRunEvidence, withClusterOf } from './run-source.ts'
 
 type JudgeOptions = PlaceOptions & ReportOptions
@@ -56,19 +68,46 @@ function findAndCheck(run: string | undefined, options: JudgeOptions, terminal: 
 
 /**
  * Prints the verdict that is stored in the run's folder. Unlike a new verdict, it may include the findings of the
- * user's checks. Returns false, and prints nothing, if the folder has no verdict or no report.
+ * user's checks. Returns false, and prints nothing, if the run must be judged again for a verdict or a report.
  */
 function showStored(found: StoredRunEvidence, options: ReportOptions, terminal: Terminal): boolean {
-  const { folder, record, verdict } = found
-  const file = folder && join(folder, runFiles.report)
-  if (!verdict || !file || !existsSync(file)) return false
+  const { folder, record, verdict, recordError, unread } = found
+  if (!folder) return false
+  if (unread && (unread.isNewer || !record)) return showAsWritten(folder, unread, options, terminal)
+  if (!verdict || (record && !existsSync(join(folder, runFiles.report)))) return false
+  const whyNoRecord = recordError ? describeFailure(recordError).problems.join('; ') : 'its folder has none'
+  if (recordError) terminal.err(`only the stored verdict can be shown: ${whyNoRecord}`)
   if (record && options.record) storeRecord(record, options.record, notesTo(terminal))
   const times = record
     ? { seconds: secondsOf(record.phases) }
-    : judgeRecording({ reported: verdict }, notesTo(terminal))
+    : judgeRecording({ reported: verdict, whyNoRecord }, notesTo(terminal))
   reportRun({ ...found, ...times, verdict }, options, terminal, () => {})
   return true
 }
+
+/**
+ * Prints the files of a run as its release wrote them, for a verdict that this release cannot read. Returns true.
+ * @throws UsageError if the folder lacks them, or if the options ask for what only a readable verdict gives
+ */
+function showAsWritten(folder: string, unread: UnreadVerdict, options: ReportOptions, terminal: Terminal): true {
+  const { output = 'table', reportJson, junit, summary, coverage, record } = options
+  const isJson = output === 'json' && unread.isNewer
+  const text = readRunFile(folder, isJson ? runFiles.verdict : runFiles.text)
+  const needsVerdict = (output !== 'table' && !isJson) || (reportJson ?? junit ?? summary ?? coverage ?? record)
+  if (text === undefined || needsVerdict) throw unreadError(folder, unread)
+  terminal.err(`the verdict is shown as it was written: ${unread.problem}`)
+  terminal.out(text)
+  const page = readRunFile(folder, runFiles.report)
+  if (page === undefined) return true
+  writeReport('report', options, () => page)
+  terminal.err(`report: ${shownPath(options.report ?? join(folder, runFiles.report))}`)
+  return true
+}
+
+const unreadError = (folder: string, { problem, isNewer }: UnreadVerdict): Error =>
+  isNewer
+    ? new NewerFormatError(problem)
+    : new UsageError(problem, `read ${runFiles.text} or ${runFiles.report} in ${shownPath(folder)}`, 'invalid-input')
 
 /**
  * Judges a run, prints the verdict and writes the requested reports. A string is the name of an experiment in the
@@ -81,7 +120,9 @@ async function judgeRun(
   setExit: SetExit,
 ): Promise<boolean> {
   if (typeof run !== 'string') {
-    const { record, verdict, logs, threads, dataFile, folder, source } = run
+    const { record, verdict, logs, threads, dataFile, folder, source, recordError, unread } = run
+    if (recordError) throw recordError
+    if (folder && unread && !record) throw unreadError(folder, unread)
     const recording = record
       ? { record }
       : { reported: required(verdict, 'the stored verdict'), whyNoRecord: 'its folder has none' }

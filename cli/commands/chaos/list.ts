@@ -6,10 +6,11 @@ import { plural } from '../../../foundation/text/format.ts'
 import type { Cluster } from '../../../sdk/cluster/connect.ts'
 import type { Driver } from '../../../sdk/driver.ts'
 import { UsageError } from '../../../sdk/errors.ts'
-import { type ExperimentRow, pastRow, sortExperimentRows } from '../../../sdk/model/experiment-rows.ts'
+import { type ExperimentRow, pastRow, sortExperimentRows, unreadRow } from '../../../sdk/model/experiment-rows.ts'
 import { type HistoryRow, historyRows } from '../../../sdk/model/run-history.ts'
 import { verdictOfKilled } from '../../../sdk/run-folder/killed.ts'
-import { pastRuns } from '../../../sdk/run-folder/store.ts'
+import { experimentOf, pastRuns } from '../../../sdk/run-folder/store.ts'
+import { describeUnreadVerdict } from '../../../sdk/run-folder/stored-run.ts'
 import { shownPath } from '../../../sdk/shown-path.ts'
 import { type Listing, outputOption, rowFormats } from '../../output.ts'
 import { addWatchOption, type RepeatOptions, showListing } from '../../repeat.ts'
@@ -61,7 +62,9 @@ async function listOnThisMachine(
   const running = (await driver.experiments(signal)).filter(row => isRunOf(name, row.name))
   const past = pastRuns(driver.runsFolder).flatMap(run => {
     const verdict = run.isKilled ? verdictOfKilled(run.folder, run.verdict) : run.verdict
-    return verdict && isRunOf(name, verdict.experiment) ? pastRow(run, verdict, Date.now()) : []
+    if (verdict) return isRunOf(name, verdict.experiment) ? pastRow(run, verdict, Date.now()) : []
+    const unread = describeUnreadVerdict(run.folder)
+    return unread && isRunOf(name, experimentOf(run)) ? unreadRow(run, unread, Date.now()) : []
   })
   const shown = output === 'table' ? past.slice(0, MAX_SHOWN_RUNS) : past
   const rows = [...running, ...shown]

@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Command } from 'commander'
 import type { Coverage } from '../../../api/observing/coverage.ts'
+import { resultFormat } from '../../../api/results/format.ts'
 import { exitCodes, type SuiteResult, type Verdict } from '../../../api/results/verdict.ts'
 import { coverageOfAll } from '../../../chaos/model/run-coverage.ts'
 import { compare } from '../../../chaos/report/comparison.ts'
@@ -21,7 +22,8 @@ import { plain } from '../../../foundation/text/theme.ts'
 import { checkOutputs, type Output, writeOutput } from '../../../sdk/output-file.ts'
 import { isStream } from '../../../sdk/output-stream.ts'
 import type { RunResult } from '../../../sdk/run.ts'
-import { reportPageOf, shownScene } from '../../../sdk/run-folder/files.ts'
+import { reportPageOf, runFiles, shownScene } from '../../../sdk/run-folder/files.ts'
+import { readRunFile } from '../../../sdk/run-folder/stored-run.ts'
 import { shownPath } from '../../../sdk/shown-path.ts'
 import { seenFrom, suiteFiles } from '../../../sdk/suite/results.ts'
 import type { ExitCode, SetExit } from '../../exit-codes.ts'
@@ -86,18 +88,21 @@ export function reportRun(
 ): void {
   const { record, verdict, seconds, whyNoRecord, folder, logs, source } = result
   const scene = shownScene(result, (...words) => pastableCommand(terminal, ...words))
-  const hasReport = record !== undefined || verdict.soak !== undefined
+  const storedPage = record || verdict.soak ? undefined : readRunFile(folder, runFiles.report)
+  const hasReport = record !== undefined || verdict.soak !== undefined || storedPage !== undefined
   const missing = [!hasReport && options.report && '--report', !record && options.record && '--record'].filter(Boolean)
   if (missing.length > 0)
     terminal.err(`no recorded run: ${whyNoRecord}; nothing was written for ${missing.join(' and ')}`)
-  if (hasReport) writeReport('report', options, () => reportPageOf(result, scene) ?? '')
+  if (hasReport) writeReport('report', options, () => storedPage ?? reportPageOf(result, scene) ?? '')
   writeReport('reportJson', options, () => verdictJson(verdict))
   writeReport('junit', options, () => verdictJunit(verdict, seconds))
   const about = { experiment: verdict.experiment, testnet: verdict.testnet, combinations: 1 }
   writeReport('summary', options, () => comparisonMarkdown(compare(about, [{ values: {}, seconds, verdict }])))
   reportCoverage(coverageOfAll([record]), options, terminal)
   // A run that was killed has left no report in its folder.
-  const report = hasReport ? (options.report ?? (folder && [join(folder, 'report.html')].find(existsSync))) : undefined
+  const report = hasReport
+    ? (options.report ?? (folder && [join(folder, runFiles.report)].find(existsSync)))
+    : undefined
   const results = { record, logs, folder: folder && shownPath(folder), report: report && shownPath(report) }
   const stored = results.folder ?? source ?? (record && options.record)
   const more = stored && !options.verbose ? pastableCommand(terminal, 'chaos', 'judge', stored, '-v') : undefined
@@ -142,7 +147,7 @@ export function reportSuiteResult(
 ): void {
   const { output, verbose } = options
   writeSuiteResult(suiteResult, options)
-  if (output === 'json' || output === 'yaml') terminal.out(encodeOutput(suiteResult, output))
+  if (output === 'json' || output === 'yaml') terminal.out(encodeOutput(resultFormat.stamp(suiteResult), output))
   else {
     if (verbose) for (const { verdict } of suiteResult.runs) terminal.out(formatVerdict(verdict, { verbose }, terminal))
     terminal.out(comparisonText(suiteResult, lineOptionsFor(terminal)))
@@ -162,7 +167,7 @@ function formatVerdict(
   terminal: Terminal,
   results: Partial<SummaryOptions> = {},
 ): string {
-  if (output === 'json' || output === 'yaml') return encodeOutput(verdict, output)
+  if (output === 'json' || output === 'yaml') return encodeOutput(resultFormat.stamp(verdict), output)
   return verdictText(verdict, { verbose, ...results, ...lineOptionsFor(terminal) })
 }
 

@@ -8,9 +8,10 @@ import type { StepListener } from '../../../sdk/driver.ts'
 import { UsageError } from '../../../sdk/errors.ts'
 import { statIfPossible } from '../../../sdk/output-stream.ts'
 import { readRun } from '../../../sdk/recorded-run.ts'
-import { type RunEvidence, readRunFolder } from '../../../sdk/run-folder/files.ts'
+import type { RunEvidence } from '../../../sdk/run-folder/files.ts'
 import { verdictOfKilled } from '../../../sdk/run-folder/killed.ts'
 import { isRunOf, pastRuns, rootOfRunFolders, wasKilled } from '../../../sdk/run-folder/store.ts'
+import { describeUnreadVerdict, readWhatOpens, type UnreadVerdict } from '../../../sdk/run-folder/stored-run.ts'
 import type { Terminal } from '../../terminal.ts'
 import { clusterOf, namesCluster, type PlaceOptions } from '../place.ts'
 
@@ -19,7 +20,14 @@ export const RUN_ARGUMENT =
   'RUN is the folder of a run, its name in `chaos list`, its journal, or a file that `chaos run --record` wrote. The name of an experiment, or in a cluster of a schedule, means its last run. Without RUN it is the last run on this machine.'
 
 /** Describes a run on this machine. A folder has a record, a verdict or both, and a file has only the record. */
-export type StoredRunEvidence = Partial<RunEvidence> & { readonly folder?: string; readonly source?: string }
+export type StoredRunEvidence = Partial<RunEvidence> & {
+  readonly folder?: string
+  readonly source?: string
+  /** Why the record in the folder cannot be read. */
+  readonly recordError?: unknown
+  /** Present if the verdict in the folder cannot be read. */
+  readonly unread?: UnreadVerdict | undefined
+}
 
 /**
  * Returns the run that the argument refers to, or else the name to look up in the cluster.
@@ -53,10 +61,12 @@ export function findRun(
 }
 
 function readStoredRun(folder: string, terminal: Terminal): StoredRunEvidence {
-  const evidence = readRunFolder(folder)
-  const { record, verdict: stored } = evidence
+  const evidence = readWhatOpens(folder)
+  const { record, verdict: stored, recordError } = evidence
   const verdict = !record && wasKilled(folder, stored) ? verdictOfKilled(folder, stored) : stored
-  if (record || verdict) return { ...evidence, ...(verdict && { verdict }), folder }
+  const unread = stored ? undefined : describeUnreadVerdict(folder)
+  if (record || verdict || unread) return { ...evidence, ...(verdict && { verdict }), unread, folder }
+  if (recordError) throw recordError
   throw new UsageError(
     `${folder} is not the folder of a run: it has neither journal.jsonl nor verdict.json`,
     `\`${terminal.program} chaos list\` shows the runs`,
