@@ -31,7 +31,7 @@ test.each([
 })
 
 test("a shutdown in a time lapse takes its time on the chain's clock", () => {
-  const exit = { node: 'a', at: 5_000, code: 0, tookMs: 100 }
+  const exit = { node: 'a', at: 5_000, code: 0, reason: 'it was stopped', tookMs: 100 }
   const record = { ...old, timeLapse: 4 }
   const folded = parseJournal(journalOf({ kind: 'run', record }, { kind: 'exit', exit }))
   for (const { exits } of [folded, parseRunRecord(JSON.stringify({ ...record, exits: [exit] }))])
