@@ -9,6 +9,7 @@ import { mayForgetBlocks } from '../../api/testnet/promises.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import { required } from '../../foundation/required.ts'
+import { suggest } from '../../foundation/text/command-line.ts'
 import { span } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { chainPromises } from '../../testnet/experiments/promises.ts'
@@ -166,7 +167,7 @@ async function awaitCommonHead(record: TestnetRecord, signal: AbortSignal): Prom
     throw new LocalError(
       'not-ready',
       `the nodes had no common head within ${span(ONE_HEAD_WITHIN_MS)}: ${heads}`,
-      `save it when \`trellis status ${record.name}\` shows that it has converged`,
+      `save it when ${suggest`status ${record.name}`} shows that it has converged`,
     )
   }
 }

@@ -82,9 +82,10 @@ describe('a cluster', () => {
   test('is named in the commands that messages suggest', () => {
     const file = kubeconfig('one', { current: 'a', contexts: { a: undefined } })
     const env = { KUBECONFIG: file }
-    expect(open({}, env).command('down net')).toBe('`trellis down net --context`')
-    expect(open({}, env, 'kubectl trellis').command('down net')).toBe('`kubectl trellis down net`')
-    expect(open({ context: 'a', namespace: 'n', kubeconfig: file }).command('down net')).toBe(
+    expect(open({}, env).suggest`down net`).toBe('`trellis down net --context`')
+    expect(open({}, env, 'kubectl trellis').suggest`down net`).toBe('`kubectl trellis down net`')
+    expect(open({ namespace: 'n', context: 'a' }, env).kubectl`get pods`).toBe('kubectl get pods --context a')
+    expect(open({ context: 'a', namespace: 'n', kubeconfig: file }).suggest`down net`).toBe(
       `\`trellis down net --context a -n n --kubeconfig ${file}\``,
     )
   })
@@ -96,7 +97,7 @@ test('the namespace of a file counts, unless -n names another one', () => {
   expect(open({}, env).withNamespaceOf({ metadata: {} }).namespace).toBe('games')
   const found = open({}, env).withNamespaceOf(lab)
   expect(found).toMatchObject({ namespace: 'lab', place: 'in namespace lab of context a' })
-  expect(found.command('status net')).toBe('`trellis status net -n lab`')
+  expect(found.suggest`status net`).toBe('`trellis status net -n lab`')
   expect(open({ namespace: 'lab' }, env).withNamespaceOf(lab).namespace).toBe('lab')
   expect(() => open({ namespace: 'games' }, env).withNamespaceOf(lab)).toThrow(
     'the file has `metadata.namespace: lab`, and -n names games',

@@ -38,7 +38,6 @@ export interface Cluster {
   readonly suggest: CommandTag
   /** Returns a command of kubectl with the options that select this cluster, but no namespace. */
   readonly kubectl: CommandTag
-  command(words: string): string
   /**
    * Returns this cluster with the namespace that the document names, if any. @throws UsageError if `-n` names another
    */
@@ -81,7 +80,6 @@ export function connect(choice: ClusterChoice, program: string, env: NodeJS.Proc
     flags,
     suggest: inBackticks(commandTag(program, flags)),
     kubectl: commandTag('kubectl', flagsOf({ ...choice, namespace: undefined }, 'kubectl')),
-    command: words => `\`${[program, words, ...flags].join(' ')}\``,
     withNamespaceOf: ({ metadata: { namespace: written = namespace } }) => {
       if (written === namespace) return inNamespace(namespace, flags)
       if (choice.namespace !== undefined)

@@ -8,17 +8,16 @@ import { findOf, type PlaceOfFailure } from '../../chaos/explore/summary.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
 import { testnetFor } from '../../chaos/faults/testnet-for.ts'
 import { findSummary } from '../../chaos/report/terminal/search-text.ts'
+import { trellis } from '../../foundation/text/command-line.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
 import { secretSeedOf } from '../../testnet/secrets.ts'
 import { UsageError } from '../errors.ts'
 import { checkOutputs, replaceFile } from '../output-file.ts'
-import { PROGRAM } from '../program-names.ts'
 import { dropSpareFailureData, keepFailureData, releaseFailureData } from '../run-folder/failure-data.ts'
 import { referToFailureData } from '../run-folder/failure-notes.ts'
 import { runFiles, writeCoverage, writeEvidence, writeRecording } from '../run-folder/files.ts'
 import { type Origins, withPaths, wordFrom } from '../run-folder/paths.ts'
 import { RunSecrets } from '../run-folder/secrets.ts'
-import { shellLine } from '../shell-line.ts'
 import { numberedSecrets } from './numbered-secrets.ts'
 import type { CommonSettings } from './settings.ts'
 
@@ -196,10 +195,10 @@ export class SearchFolder {
     const { cluster, simulated, from } = this.#settings
     const fromFlags = from ? ['--from', resolve(from)] : []
     const start = simulated ? ['--simulated'] : fromFlags
-    if (!cluster) return shellLine(PROGRAM, 'chaos', 'run', experiment, '--on', testnet, ...start)
+    if (!cluster) return trellis`chaos run ${experiment} --on ${testnet} ${start}`
     const chosen = Object.entries(cluster).flatMap(([flag, value]) => (value ? [`--${flag}`, value] : []))
     const flags = chosen.length > 0 ? chosen : ['--context']
-    return `${shellLine(PROGRAM, 'up', testnet, ...flags)} && ${shellLine(PROGRAM, 'chaos', 'run', experiment, ...flags)}`
+    return `${trellis`up ${testnet} ${flags}`} && ${trellis`chaos run ${experiment} ${flags}`}`
   }
 
   #write(name: string, text: string): void {

@@ -6,6 +6,7 @@ import type { Ability } from '../../api/abilities.ts'
 import { nearestOf } from '../../api/parsing/explain.ts'
 import { joinsText } from '../../api/testnet/join-time.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
+import { suggest } from '../../foundation/text/command-line.ts'
 import { downAdvice, lossText, upAdvice } from '../../local/advice.ts'
 import { restartNode } from '../../local/restart-node.ts'
 import { planAddresses } from '../../local/start/addresses.ts'
@@ -190,6 +191,6 @@ function checkNode(
   const nearest = nearestOf(node, [...names, ...others])
   throw new UsageError(
     `${name} has no node ${node}`,
-    nearest ? `did you mean ${nearest}?` : `see \`trellis nodes ${name}\``,
+    nearest ? `did you mean ${nearest}?` : `see ${suggest`nodes ${name}`}`,
   )
 }

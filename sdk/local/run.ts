@@ -17,6 +17,7 @@ import { withAnyCut } from '../../chaos/runner/phases/script.ts'
 import type { ChaosTarget } from '../../chaos/target/target.ts'
 import { openRoutes } from '../../clients/families/bridges.ts'
 import { required } from '../../foundation/required.ts'
+import { suggest } from '../../foundation/text/command-line.ts'
 import { upAdvice } from '../../local/advice.ts'
 import { chaosTarget } from '../../local/chaos-target.ts'
 import { pathsIn, readFiles, secretsOfFiles } from '../../local/secrets/files.ts'
@@ -111,7 +112,7 @@ function claimNow({ name, folder }: LocalTestnet, { metadata }: ChaosExperiment)
   const { experiment, pid } = got.heldBy
   throw new UsageError(
     `${experiment} (process ${pid}) already runs on testnet ${name}, and only one experiment can run at a time`,
-    `wait for it, end it with \`trellis chaos abort ${name}\`, or write \`whenBusy: queue\` into spec`,
+    `wait for it, end it with ${suggest`chaos abort ${name}`}, or write \`whenBusy: queue\` into spec`,
   )
 }
 

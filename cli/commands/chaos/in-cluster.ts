@@ -44,8 +44,8 @@ export async function leaveToOperator(
 ): Promise<void> {
   const { experiment, keep, recordFile, force = stop } = request
   const stored = await submitExperiment(cluster, request, progress, force)
-  const abort = cluster.command(`chaos abort ${experiment.metadata.name}`)
-  if (keep?.detach) return terminal.err(`${cluster.command('chaos list')} shows its state, ${abort} ends it`)
+  const abort = cluster.suggest`chaos abort ${experiment.metadata.name}`
+  if (keep?.detach) return terminal.err(`${cluster.suggest`chaos list`} shows its state, ${abort} ends it`)
   const finished = await followExperiment(cluster, terminal.env, stored, request, progress, stop)
   display.close()
   const judgeRun = async (recording: Recording, number: number): Promise<RunResult> => {

@@ -59,7 +59,7 @@ export async function finishedExperiment(
   // Argo CD reuses the name when it retries, and a later pass must not hide an earlier failure.
   if (failed)
     progress.line(
-      `an earlier run of ${name} ended as ${failed.summary.status.phase}: ${cluster.command(`chaos report ${failed.id}`)} shows it, and ${cluster.command(`chaos list ${name}`)} lists all`,
+      `an earlier run of ${name} ended as ${failed.summary.status.phase}: ${cluster.suggest`chaos report ${failed.id}`} shows it, and ${cluster.suggest`chaos list ${name}`} lists all`,
     )
   if (deleted) {
     if (deleted.id !== name) progress.line(`${name} was deleted; its last run is ${deleted.id}`)
@@ -68,7 +68,7 @@ export async function finishedExperiment(
   if (!found) for (const note of notes) progress.line(note)
   const named = found ?? (await chooseExperiment(cluster, name, signal))
   const { phase = 'Pending', message = 'no status from the operator' } = named.status ?? {}
-  const follow = `${cluster.command(`chaos list ${name} --watch`)} follows it`
+  const follow = `${cluster.suggest`chaos list ${name} --watch`} follows it`
   if (!specOf(named).schedule) {
     if (isOver(named)) return named
     throw new UsageError(`${name} has not ended, so it has no result yet (${phase}: ${message})`, follow)
@@ -97,16 +97,16 @@ export async function requireRecord(
   if (isStoredSeries(finished))
     throw new UsageError(
       `${name} has no record of its own, because each of its runs has one`,
-      `name one of the runs; ${cluster.command(`chaos list ${name}`)} lists them`,
+      `name one of the runs; ${cluster.suggest`chaos list ${name}`} lists them`,
     )
   const found = await fetchRecord(cluster, finished, signal, runsFolder)
   if ('deleted' in found && found.deleted) progress.line(found.deleted)
   if (!('none' in found)) return withStatus(found, finished, progress)
   const series = metadata.labels?.[SERIES_LABEL]
-  const others = series === undefined ? '' : `, ${cluster.command(`chaos list ${series}`)} lists the other runs`
+  const others = series === undefined ? '' : `, ${cluster.suggest`chaos list ${series}`} lists the other runs`
   throw new UsageError(
     `${name} ended as ${status.phase} (${status.reason}: ${status.message}), and its record is not available: ${found.none}`,
-    `${cluster.command(`chaos list ${name} -o yaml`)} shows what is known of it${others}`,
+    `${cluster.suggest`chaos list ${name} -o yaml`} shows what is known of it${others}`,
   )
 }
 
@@ -124,7 +124,7 @@ export async function readRecording(
   if (!('none' in found)) {
     const recording = withStatus(found, finished, progress)
     if (found.soak)
-      progress.line(`${cluster.command(`chaos report ${finished.status?.record}`)} fetches the folders of its rounds`)
+      progress.line(`${cluster.suggest`chaos report ${finished.status?.record ?? finished.metadata.name}`} fetches the folders of its rounds`)
     return finished.status?.record
       ? recording
       : { ...recording, logs: () => podLogsOfRun(cluster, finished, found.record) }
