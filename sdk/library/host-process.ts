@@ -5,6 +5,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import type { Socket } from 'node:net'
 import { join } from 'node:path'
 import { connectRpc, type RpcConnection } from '../../foundation/rpc/connection.ts'
+import { printable } from '../../foundation/text/printable.ts'
 import { TrellisError } from './error.ts'
 import type { HostCalls, HostRpc, LibraryRpc } from './protocol.ts'
 import { recordChannel } from './record-channel.ts'
@@ -23,7 +24,7 @@ export class HostProcess {
   #closing: Promise<void> | undefined
 
   /** By default, a warning of the host becomes a warning of this process. */
-  constructor(warn: LibraryRpc['warn'] = text => process.emitWarning(text, 'TrellisWarning')) {
+  constructor(warn: LibraryRpc['warn'] = text => process.emitWarning(printable(text), 'TrellisWarning')) {
     refuseOldNode()
     // The test runner's loaders and coverage settings must not reach the nodes.
     const env = { ...process.env, NODE_OPTIONS: '', NODE_V8_COVERAGE: '' }
