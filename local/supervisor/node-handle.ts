@@ -9,6 +9,7 @@ import type { OtherBuild } from '../../api/control/node-action.ts'
 import { exitLine, LAST_WORDS_LINES, type ProcessExit } from '../../api/observing/node-exit.ts'
 import { NATIVE_PROBLEM_VARIABLE } from '../../foundation/programs/native-program.ts'
 import { required } from '../../foundation/required.ts'
+import { LOG_FILE_VARIABLE } from '../../runtime/observe/log-rotation.ts'
 import { type Readiness, readinessOf } from '../../runtime/readiness.ts'
 import { commandLine, withOtherBuild, writeClientCommand } from '../../runtime/supervisor/command-line.ts'
 import { daemonMark, killDaemons } from '../../runtime/supervisor/daemons.ts'
@@ -73,6 +74,7 @@ export function childHandle(node: NodeRecord, reports: NodeReports, site: ChildS
         ...('problem' in tracer && { [NATIVE_PROBLEM_VARIABLE]: tracer.problem }),
         ...(address.client && sidecarEnvironment),
         ...daemonMark(cwd),
+        [LOG_FILE_VARIABLE]: log,
       }
       // The node gets a new session, so that Ctrl-C reaches only the testnet supervisor, which then ends the nodes in
       // order.
