@@ -17,6 +17,7 @@ import { listenForInterrupts } from '../../sdk/interrupts.ts'
 import type { SearchSettings } from '../../sdk/library/protocol.ts'
 import { type ExitCode, exitCode, type SetExit } from '../exit-codes.ts'
 import { encodeOutput, outputOption } from '../output.ts'
+import { withProgramName } from '../program-name.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
 import { checkReports, lineOptionsFor, type ReportOptions, writeReport } from './chaos/reports.ts'
@@ -51,22 +52,13 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
     .option('--runs <count>', 'end after this many random experiments', numberFrom(1))
     .option('--finds <count>', 'after this many different failures, only shrink them; 10 by default', numberFrom(1))
     .option('--seed <seed>', 'the same seed and options draw the same faults; a new one by default')
-    .addOption(new Option('-d, --detach').hideHelp())
-    .addOption(new Option('--attach').hideHelp())
-  addSearchOptions(explore, '10m', 'found').action(
-    async (file: string, { detach, attach, ...flags }: SearchFlags & { detach?: true; attach?: true }) => {
-      if (detach || attach)
-        throw new UsageError(
-          `\`explore ${detach ? '--detach' : '--attach'}\` was removed`,
-          'to search without your terminal, run `explore --context` in a Job, as examples/search-job.yml does',
-        )
-      const { explore } = await import('../../sdk/explore/explore.ts')
-      await runShown('explore', (...rest) => explore(file, ...rest), flags, [
-        file,
-        typeof flags.limits === 'string' ? flags.limits : undefined,
-      ])
-    },
-  )
+  addSearchOptions(explore, '10m', 'found').action(async (file: string, flags: SearchFlags) => {
+    const { explore } = await import('../../sdk/explore/explore.ts')
+    await runShown('explore', (...rest) => explore(file, ...rest), flags, [
+      file,
+      typeof flags.limits === 'string' ? flags.limits : undefined,
+    ])
+  })
   const shrink = program
     .command('shrink <file>')
     .description('make a ChaosExperiment that fails as small as possible')
@@ -109,7 +101,7 @@ export function addExplore(program: Command, terminal: Terminal, setExit: SetExi
       terminal.out(
         output === 'json' || output === 'yaml'
           ? encodeOutput(resultFormat.stamp(report), output)
-          : searchText(report, verb, lineOptionsFor(terminal)),
+          : withProgramName(searchText(report, verb, lineOptionsFor(terminal)), terminal.env),
       )
       setExit(exitCodes[report.result] as ExitCode)
     } finally {
