@@ -18,7 +18,7 @@ import type { ChaosTarget } from '../../chaos/target/target.ts'
 import { openRoutes } from '../../clients/families/bridges.ts'
 import { required } from '../../foundation/required.ts'
 import { suggest } from '../../foundation/text/command-line.ts'
-import { upAdvice } from '../../local/advice.ts'
+import { lossText, upAdvice } from '../../local/advice.ts'
 import { chaosTarget } from '../../local/chaos-target.ts'
 import { pathsIn, readFiles, secretsOfFiles } from '../../local/secrets/files.ts'
 import { knownSecrets } from '../../local/secrets/known.ts'
@@ -55,7 +55,7 @@ const RUNNER_FLAGS = '--no-parallel-scavenge --invocation-count-for-turbofan=500
 export function requireRunning(root: string, name: string): LocalTestnet & { readonly record: TestnetRecord } {
   const { record, ...local } = chooseTestnet(root, name)
   if (record && local.standing === 'running') return { ...local, record }
-  const what = local.standing === 'dead' ? `the supervisor of testnet ${name} is gone` : `testnet ${name} does not run`
+  const what = lossText({ ...local, record }) ?? `testnet ${name} does not run`
   throw new UsageError(what, upAdvice({ file: 'FILE', ...record, name }))
 }
 

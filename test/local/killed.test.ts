@@ -141,3 +141,17 @@ spec:
   expect((await cli.run('down', 'net')).code).toBe(0)
   expect([isAlive(bystander), readdirSync(cli.home)]).toEqual([true, ['project']])
 })
+
+test('a run and `status` say so when the process of the sidecars was killed', { tags: 'full' }, async () => {
+  const example = (name: string) => resolve(import.meta.dirname, '../../examples/tutorial', name)
+  expect((await cli.run('up', example('testnet.yaml'), '--name', 'net', '--detach')).code).toBe(0)
+  const run = cli.start(['chaos', 'run', 'cut.yaml', '-o', 'json'])
+  await eventually(() => run.output().stderr.includes('steady state'), run.output, 60_000)
+  for (const ref of findByArgument(argument => argument === join(folder, 'nodes'))) signalProcess(ref, 'SIGKILL')
+  const reason = 'net has stopped: the process of the sidecars was ended by SIGKILL'
+  expect(JSON.parse((await run.ended).stdout)).toMatchObject({
+    result: 'inconclusive',
+    reason: expect.stringContaining(reason),
+  })
+  expect((await cli.run('status')).stderr).toContain(reason)
+})

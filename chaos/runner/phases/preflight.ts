@@ -66,6 +66,8 @@ export async function preflight(session: Session, gaps: readonly string[]): Prom
   for (;;) {
     const { problems, awaited, mayPass } = await inspectNodes(session, gaps)
     if (problems.length === 0 || signal.aborted) return
+    const whyGone = await session.target.gone?.().catch(() => undefined)
+    if (whyGone) throw new PreflightFailed([whyGone])
     if (!mayPass || now() >= deadline) throw new PreflightFailed(problems.sort())
     session.waitUntil(deadline, `${listed(awaited)} to answer`)
     await pause(RETRY_MS, signal)
