@@ -29,12 +29,17 @@ import { checkJoins } from './joins.ts'
 import { checkNetwork } from './network.ts'
 import { checkPeers } from './peers.ts'
 import { checkResolved } from './resolved.ts'
+import { checkRoundedNumbers } from './rounded-numbers.ts'
 import { checkBridgeSettings, checkDependsOn } from './several-testnets.ts'
 import { checkVariations } from './variations.ts'
 
 /** Returns all violations of a Testnet that matches the schema. */
 export function checkTestnet(testnet: Testnet): RuleViolation[] {
-  const unresolved = [...checkResolved(testnet), ...checkGeneratorSettings(testnet.spec.load?.generator)]
+  const unresolved = [
+    ...checkResolved(testnet),
+    ...checkRoundedNumbers(testnet),
+    ...checkGeneratorSettings(testnet.spec.load?.generator),
+  ]
   if (unresolved.length > 0) return unresolved
   const { groups, compose } = testnet.spec
   if (compose || hasListedNodes({ groups }) || groups.some(({ commands }) => commands)) {

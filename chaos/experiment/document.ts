@@ -1,6 +1,7 @@
 // Defines the kind ChaosExperiment for the parser, and expands its matrix. The matrix is `spec.variations`: a list of
 // values for each of some fields, with one run for each combination.
 
+import { checkRoundedNumbers } from '../../api/check/rounded-numbers.ts'
 import { checkAmong } from '../../api/check/several-testnets.ts'
 import { testnetKind } from '../../api/check/testnet.ts'
 import { MAX_COMBINATIONS, type Variations } from '../../api/experiment/variations.ts'
@@ -46,6 +47,7 @@ export const checkExperiment = (experiment: ChaosExperiment): RuleViolation[] =>
   ...checkApart(experiment),
   ...checkUserCheckFields(experiment),
   ...checkCommandWords(experiment),
+  ...checkRoundedNumbers(experiment),
 ]
 
 /**

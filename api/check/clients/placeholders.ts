@@ -3,21 +3,28 @@ import { OWN_NODE } from '../../../foundation/programs/own-node-word.ts'
 import { isRepeating, placeholdersIn } from '../../client/placeholders.ts'
 import type { Path, RuleViolation } from '../../parsing/errors.ts'
 import { nearestOf } from '../../parsing/explain.ts'
+import { MAX_PROBLEMS } from '../../parsing/parse.ts'
+import { visitValues } from '../../parsing/visit-values.ts'
 
 /**
  * Returns a violation for each placeholder in the texts of the document that is not among `known`, or cannot repeat
  * where it is.
  */
-export function checkTexts(path: Path, document: unknown, known: readonly string[]): RuleViolation[] {
-  if (typeof document === 'object' && document !== null)
-    return Object.entries(document).flatMap(([part, each]) =>
-      checkTexts([...path, Array.isArray(document) ? Number(part) : part], each, known),
-    )
-  if (document === OWN_NODE && path.at(-1) === 0 && path.at(-2) !== 'args') return []
-  const names = [...new Set(placeholdersIn(document))]
+export function checkTexts(start: Path, document: unknown, known: readonly string[]): RuleViolation[] {
+  const violations: RuleViolation[] = []
+  visitValues(document, (value, below) => {
+    if (typeof value === 'string' && value.includes('{') && violations.length < MAX_PROBLEMS)
+      violations.push(...checkText([...start, ...below], value, known))
+  })
+  return violations
+}
+
+function checkText(path: Path, text: string, known: readonly string[]): RuleViolation[] {
+  if (text === OWN_NODE && path.at(-1) === 0 && path.at(-2) !== 'args') return []
+  const names = [...new Set(placeholdersIn(text))]
   const unknown = names.filter(name => !known.includes(name))
-  if (unknown.length === 0) return checkRepetition(path, String(document), names.filter(isRepeating))
-  return unknown.map(name => ({
+  if (unknown.length === 0) return checkRepetition(path, text, names.filter(isRepeating))
+  return unknown.slice(0, MAX_PROBLEMS).map(name => ({
     path,
     message: `contains {${name}}, which is not a placeholder`,
     fix: fixOf(name, known),
@@ -54,5 +61,6 @@ function fixOf(name: string, known: readonly string[]): string {
   if (name.startsWith('port.') && ports.length > 0)
     return `write ${near ? `{${near}}` : `one of ${all(ports)}`}, or add \`${name.slice('port.'.length)}\` to \`exec.ports\``
   const literal = `for the braces themselves write {{${name}}}`
+  if (known.length === 0) return `this field takes none, and ${literal}`
   return near ? `did you mean {${near}}? Otherwise, ${literal}` : `write one of ${all(known)}; ${literal}`
 }

@@ -2,6 +2,7 @@
 // commands in it.
 
 import { z } from 'zod'
+import { formatOfFile } from '../../../api/client/file-formats.ts'
 import { placeholdersIn } from '../../../api/client/placeholders.ts'
 import { type Maintenance, maintenanceFields, maintenancePlaceholders } from '../../../api/control/maintenance.ts'
 import { duration, milliseconds } from '../../../api/values/units.ts'
@@ -77,8 +78,7 @@ export const restartFault: FaultType<typeof schema, RestartAction> = {
   rules: ({ run, files = {}, timeout, loses }) => {
     const unknown = placeholdersIn([run, files]).find(name => !isKnownPlaceholder(name))
     const [unreadable] =
-      Object.entries(files).find(([path, change]) => typeof change === 'object' && !/\.(toml|json|conf)$/.test(path)) ??
-      []
+      Object.entries(files).find(([path, change]) => typeof change === 'object' && !formatOfFile(path)) ?? []
     return [
       [
         loses && !run && Object.keys(files).length === 0,
@@ -96,7 +96,7 @@ export const restartFault: FaultType<typeof schema, RestartAction> = {
       [
         unreadable,
         'restart.files',
-        `changes fields of ${unreadable}, which is no TOML, JSON or .conf file`,
+        `changes fields of ${unreadable}, which is no TOML, JSON, YAML or .conf file`,
         'write its whole text',
       ],
     ]
