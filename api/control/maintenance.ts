@@ -21,7 +21,7 @@ export const maintenanceFields = {
     .record(clientPath, z.union([z.string().max(MAX_FILE_CHARS), z.record(z.string().max(256), z.unknown())]))
     .optional()
     .describe(
-      'Files to change before the commands run, as in `client.files`: the whole text, or fields of a TOML, JSON or .conf file. They stay changed at later starts.',
+      'Files to change before the commands run, as in `client.files`: the whole text, or fields of a TOML, JSON, YAML or .conf file. They stay changed at later starts.',
     ),
 }
 

@@ -36,7 +36,7 @@ export const documentHeader = <Kind extends string>(kind: Kind, name: z.ZodStrin
       namespace: objectName(63, 'default')
         .optional()
         .describe(
-          'Kubernetes namespace. A testnet on one machine refuses it. Default: the namespace of the command or its context.',
+          'Kubernetes namespace. A testnet on one machine refuses any but `default`. Default: the namespace of the command or its context.',
         ),
       labels: labelsSchema.optional().describe('Kubernetes labels, for your own use.'),
       annotations: annotationsSchema.optional().describe('Kubernetes annotations, for your own use.'),

@@ -192,8 +192,8 @@ describe('bounds', () => {
     ['repeated text', `a: &a ${'x'.repeat(500_000)}\nb: [${'*a,'.repeat(40)}]`, /:2:\d+: .* 16777216 characters/],
     [
       'levels through an alias',
-      `a: &a ${'['.repeat(600)}${']'.repeat(600)}\nb: ${'['.repeat(600)}*a${']'.repeat(600)}`,
-      /:2:604: .*nested more than 1000/,
+      `a: &a ${'['.repeat(400)}${']'.repeat(400)}\nb: ${'['.repeat(400)}*a${']'.repeat(400)}`,
+      /:2:404: .*nested more than 700/,
     ],
   ])('too many %s', (_name, text, expected) => {
     expect(lines(text)).toEqual([expect.stringMatching(expected)])
@@ -212,7 +212,7 @@ describe('bounds', () => {
     ['dashes', '- '.repeat(20_000)],
     ['question marks', '? '.repeat(20_000)],
   ])('nesting by %s', (_name, text) => {
-    expect(lines(text)[0]).toMatch(/^demo\.yaml:1:\d+: is nested more than 1000 levels deep/)
+    expect(lines(text)[0]).toMatch(/^demo\.yaml:1:\d+: is nested more than 700 levels deep/)
   })
   test('more problems than are listed', () => {
     const fields = Array.from({ length: MAX_PROBLEMS + 7 }, (_, n) => `  field${n}: 1\n`).join('')

@@ -52,7 +52,8 @@ export function readNumber(source: string, value: number, path: Path): NumberRea
       return { message: `${source} is octal for Kubernetes`, fix: `write ${Number.parseInt(source, 8)}` }
     return ambiguous(source, source.replace(/(?<=^(0x|[+-])?)0+(?=[\da-f])/i, ''))
   }
-  if (!Number.isFinite(value)) return { message: `${source.slice(0, 64)} is no finite number`, fix: 'put it in quotes' }
+  if (!Number.isFinite(value) && !/^-?\d+$/.test(source))
+    return { message: `${source.slice(0, 64)} is no finite number`, fix: 'put it in quotes' }
   const decimal = decimalOf(source)
   if (decimal === undefined || reader === 'kubernetes') return { value }
   if (reader === 'generator') return { value: generatorValue(decimal, value) }

@@ -117,7 +117,7 @@ const clientSettings = z.strictObject({
     .record(clientPath, z.union([z.string().max(MAX_FILE_CHARS), z.record(z.string().max(256), z.unknown())]))
     .default({})
     .describe(
-      "Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset or of the setup.",
+      "Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON, YAML or .conf file of the preset or of the setup.",
     ),
   settingsFiles,
 })

@@ -4,18 +4,15 @@
 import type { Command } from 'commander'
 import { selectsPods } from '../../api/cluster/pod-members.ts'
 import { valuesOf } from '../../api/experiment/vary.ts'
+import { formatPath } from '../../api/parsing/errors.ts'
 import type { ParsedDocument } from '../../api/parsing/parse.ts'
+import { visitValues } from '../../api/parsing/visit-values.ts'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { Resource } from '../../chaos/experiment/resources.ts'
+import { typedDigits } from '../../foundation/json/typed-number.ts'
 import { required } from '../../foundation/required.ts'
-import {
-  experimentPath,
-  readDocuments,
-  readExperiment,
-  readTestnetFile,
-  readTestnetOrName,
-} from '../../sdk/documents.ts'
+import { experimentPath, readExperiment, readTestnetFile, readTestnetOrName } from '../../sdk/documents.ts'
 import { UsageError } from '../../sdk/errors.ts'
 import { planRuns } from '../../sdk/experiment-plan.ts'
 import { previewHere } from '../../sdk/local/driver.ts'
@@ -24,6 +21,7 @@ import { previewCompose, readResolved, resolveSelections } from '../../sdk/local
 import { documentsForCluster } from '../../sdk/scripts.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
 import { encodeOutput, type Format, outputOption } from '../output.ts'
+import { readAndNoteSkipped } from '../read-documents.ts'
 import type { Terminal } from '../terminal.ts'
 import { experimentPlanText, runsPlanText } from '../views/experiment-plan.ts'
 import { planText } from '../views/plan.ts'
@@ -41,7 +39,7 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
   addPlaceOptions(program.command('plan <file>'))
     .summary('show what `up` would create')
     .description(
-      'For a Testnet, shows what `up` would create: nodes, regions, addresses on this machine, and links; in a cluster, the pods that it selects. For a ChaosExperiment, shows which nodes its faults hit, which sides they leave, which of them keep the quorum, and what would make the run inconclusive.',
+      'For a Testnet, shows what `up` would create: nodes, regions, addresses on this machine, and links; in a cluster, the pods that it selects. For a ChaosExperiment, shows which nodes its faults hit, which sides they leave, which of them keep the quorum, and what would make the run inconclusive. With - as the file, it reads standard input.',
     )
     .option('--name <name>', 'use another name, as with `up`')
     .option(
@@ -54,12 +52,13 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
     .option('--junit <file>', 'the same for JUnit XML')
     .addOption(outputOption(['table', 'wide', 'yaml', 'json']))
     .action(async (file: string, options: PlanOptions) => {
-      const documents = readDocuments(experimentPath(file))
+      const documents = readAndNoteSkipped(experimentPath(file), terminal)
       if (options.resolved) {
         const format = options.output === 'json' ? 'json' : 'yaml'
         const texts = documentsForCluster(readTestnetFile(file, options.name, documents), file).map(
           ({ testnet: { apiVersion, kind }, written }) => encodeOutput({ apiVersion, kind, ...written }, format),
         )
+        noteTypedNumbers(documents, terminal)
         return terminal.out(texts.join(format === 'json' ? '\n' : '\n---\n'))
       }
       checkReports(options, [experimentPath(file), options.on])
@@ -84,6 +83,19 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
       else terminal.out(results.map(result => planText(result, layout)).join('\n\n'))
       if (experiments.length > 0) terminal.err(`${file} also has an experiment; to plan that, add \`--on ${file}\``)
     })
+}
+
+/** Warns of the numbers that keep their digits in this output, but not on their way through kubectl or Helm. */
+function noteTypedNumbers(documents: readonly ParsedDocument<Resource>[], terminal: Terminal): void {
+  let first: string | undefined
+  for (const { plain } of documents.filter(({ kind }) => kind === 'Testnet'))
+    visitValues(plain, (value, path) => {
+      if (typedDigits(value) !== undefined) first ??= `${formatPath(path)}, write '${value}'`
+    })
+  if (first)
+    terminal.err(
+      `kubectl and Helm would change numbers of this output; use \`trellis up\`, or put them in quotes in it: for ${first}`,
+    )
 }
 
 /** Returns the testnet with the containers or pods that it selects. */

@@ -17,6 +17,7 @@ import { explainError } from '../errors.ts'
 import type { SetExit } from '../exit-codes.ts'
 import { exitCode } from '../exit-codes.ts'
 import { stderrProgress } from '../progress.ts'
+import { readAndNoteSkipped } from '../read-documents.ts'
 import type { Terminal } from '../terminal.ts'
 import { accessLines, exposureLines } from '../views/access.ts'
 import { nodeTable } from '../views/nodes.ts'
@@ -34,7 +35,8 @@ interface UpOptions extends PlaceOptions {
 }
 
 export function addUp(program: Command, terminal: Terminal, setExit: SetExit): void {
-  addPlaceOptions(program.command('up [file]').description('run a Testnet on this machine or in a cluster'))
+  addPlaceOptions(program.command('up [file]').summary('run a Testnet on this machine or in a cluster'))
+    .description('Runs a Testnet on this machine or in a cluster. With - as the file, it reads standard input.')
     .option(
       '-d, --detach',
       'return once all nodes are ready (in a cluster: immediately); the testnet runs until `trellis down`',
@@ -62,7 +64,9 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
     throw new UsageError("missing required argument 'file'", 'name a Testnet, or a saved one with --from')
   const chosen = await clusterOf(options, terminal)
   const saved = named === undefined && from ? savedTestnet(from.manifest) : undefined
-  const document = saved ? { testnet: renameTestnet(saved, options.name) } : readTestnetFile(file, options.name)
+  const document = saved
+    ? { testnet: renameTestnet(saved, options.name) }
+    : readTestnetFile(file, options.name, readAndNoteSkipped(file, terminal))
   const { name } = document.testnet.metadata
   const cluster = chosen?.withNamespaceOf(document.testnet)
   const command = cluster?.suggest ?? suggest

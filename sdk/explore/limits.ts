@@ -1,6 +1,7 @@
 // Reads the limits and checks that the user sets for every run of a search.
 
 import { dirname } from 'node:path'
+import { withWrittenRules } from '../../api/check/written.ts'
 import { API_VERSION } from '../../api/parsing/metadata.ts'
 import { type Kind, type ParsedDocument, parseDocuments } from '../../api/parsing/parse.ts'
 import { checkLimits } from '../../chaos/experiment/check-limits.ts'
@@ -9,6 +10,7 @@ import { checkAbilities } from '../../chaos/experiment/obstacles.ts'
 import { type ChaosExperiment, experimentSchema, experimentSpecSchema } from '../../chaos/experiment/schema.ts'
 import type { WrittenExperiment } from '../../chaos/explore/candidate.ts'
 import { limitsFor } from '../../chaos/model/limits.ts'
+import { writeTypedNumbers } from '../../foundation/json/typed-number.ts'
 import { chosenWorld } from '../../testnet/experiments/abilities.ts'
 import { plannedFacts } from '../../testnet/experiments/facts.ts'
 import { experimentOn } from '../../testnet/experiments/heal-time.ts'
@@ -21,10 +23,10 @@ import { testnetKindIn } from '../presets.ts'
 import type { CommonSettings, SearchedTestnet } from './settings.ts'
 
 /** The limits are written as an experiment that need not name a testnet or have faults. */
-const limitsKind: Kind<unknown> = {
+const limitsKind: Kind<unknown> = withWrittenRules<object>({
   kind: experimentKind.kind,
   schema: experimentSchema.extend({ spec: experimentSpecSchema.partial({ testnet: true, faults: true }) }),
-}
+})
 
 /** Reads the limits from the file of an experiment, or from the fields of its spec. @throws InputError, UsageError */
 export function readLimits(
@@ -35,7 +37,9 @@ export function readLimits(
   if (input === undefined) return { spec: {}, folder }
   const header = { apiVersion: API_VERSION, kind: limitsKind.kind, metadata: { name: 'limits' } }
   const [file, text] =
-    typeof input === 'string' ? [input, readInput(input)] : ['limits', JSON.stringify({ ...header, spec: input })]
+    typeof input === 'string'
+      ? [input, readInput(input)]
+      : ['limits', JSON.stringify({ ...header, spec: input }, writeTypedNumbers)]
   const found = parseDocuments(text, file, [limitsKind, testnetKindIn(file)]).find(
     ({ kind }) => kind === limitsKind.kind,
   )

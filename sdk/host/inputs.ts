@@ -8,6 +8,7 @@ import { checkPlain, type ParsedDocument } from '../../api/parsing/parse.ts'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import { duration } from '../../api/values/units.ts'
 import { parseResources, type Resource } from '../../chaos/experiment/resources.ts'
+import { writeTypedNumbers } from '../../foundation/json/typed-number.ts'
 import { type ExperimentFile, experimentPath, readDocuments, readExperimentFile, refuse } from '../documents.ts'
 import type { HostInput } from '../library/protocol.ts'
 import { testnetKindIn } from '../presets.ts'
@@ -48,7 +49,7 @@ export function readHostInput(input: HostInput, kind: Resource['kind']): ReadInp
   try {
     const documents = parseResources(
       testnetsIn<object>(input)
-        .map(each => JSON.stringify({ apiVersion: API_VERSION, kind, ...each }))
+        .map(each => JSON.stringify({ apiVersion: API_VERSION, kind, ...each }, writeTypedNumbers))
         .join('\n---\n'),
       kind,
       testnetKindIn(file),

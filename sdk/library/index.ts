@@ -5,7 +5,7 @@ import type { RunRecord } from '../../chaos/journal/record.ts'
 import { TrellisError } from './error.ts'
 import { openHost, withHost } from './host-process.ts'
 import { withChecks } from './run-verdict.ts'
-import { runningTestnet, toHostInput } from './running-testnet.ts'
+import { runningTestnet, toHostInput, withAbsolutePath } from './running-testnet.ts'
 import type {
   AttachOptions,
   ExperimentInput,
@@ -97,7 +97,7 @@ export async function run(
  * assert.equal(verdict.findings.at(-1)?.passed, true)
  */
 export async function judge(record: RunRecord | string | URL, options: JudgeOptions = {}): Promise<RunVerdict> {
-  const request = { record: toHostInput(record), own: [] }
+  const request = { record: withAbsolutePath(record), own: [] }
   return await withHost(async host => withChecks(host, await host.call('judge', request, options.signal), options))
 }
 

@@ -1,6 +1,7 @@
 // The user's handle on a testnet. Each method is a call to the host process.
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { typedNumber } from '../../foundation/json/typed-number.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { TrellisError } from './error.ts'
 import type { HostProcess } from './host-process.ts'
@@ -12,10 +13,21 @@ import { withWorkload } from './workload.ts'
 const DEFAULT_TAIL = 100
 let scripts = 0
 
-/** Makes a path absolute, and leaves a document as it is. */
-export function toHostInput(input: string | URL | object): HostInput {
+/** Makes a path absolute, and leaves an object as it is. */
+export function withAbsolutePath(input: string | URL | object): HostInput {
   if (input instanceof URL) return fileURLToPath(input)
   return typeof input === 'string' ? resolve(input) : input
+}
+
+/** Prepares a document or its path for the host. It travels as JSON, so its bigints become typed numbers. */
+export const toHostInput = (input: string | URL | object): HostInput =>
+  withoutBigInts(withAbsolutePath(input)) as HostInput
+
+function withoutBigInts(value: unknown): unknown {
+  if (typeof value === 'bigint') return typedNumber(String(value))
+  if (Array.isArray(value)) return value.map(withoutBigInts)
+  if (typeof value !== 'object' || value === null || 'toJSON' in value) return value
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, withoutBigInts(each)]))
 }
 
 export function runningTestnet(host: HostProcess, layout: TestnetLayout): RunningTestnet {

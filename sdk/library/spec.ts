@@ -21,7 +21,7 @@ export interface TestnetDocument {
      */
     name: string
     /**
-     * Kubernetes namespace. A testnet on one machine refuses it. Default: the namespace of the command or its context. A name, such as `default`. At most 63 characters.
+     * Kubernetes namespace. A testnet on one machine refuses any but `default`. Default: the namespace of the command or its context. A name, such as `default`. At most 63 characters.
      */
     namespace?: string
     /**
@@ -1684,7 +1684,7 @@ export interface TestnetDocument {
               [k: string]: string | ReferenceFromEnv | ReferenceFromFile
             }
             /**
-             * Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset or of the setup.
+             * Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON, YAML or .conf file of the preset or of the setup.
              *
              * @default {}
              */
@@ -3016,7 +3016,7 @@ export interface ExperimentDocument {
      */
     name: string
     /**
-     * Kubernetes namespace. A testnet on one machine refuses it. Default: the namespace of the command or its context. A name, such as `default`. At most 63 characters.
+     * Kubernetes namespace. A testnet on one machine refuses any but `default`. Default: the namespace of the command or its context. A name, such as `default`. At most 63 characters.
      */
     namespace?: string
     /**
@@ -3320,7 +3320,7 @@ export interface ExperimentDocument {
          */
         run?: string[][]
         /**
-         * Files to change before the commands run, as in `client.files`: the whole text, or fields of a TOML, JSON or .conf file. They stay changed at later starts.
+         * Files to change before the commands run, as in `client.files`: the whole text, or fields of a TOML, JSON, YAML or .conf file. They stay changed at later starts.
          */
         files?: {
           [k: string]:

@@ -19,6 +19,7 @@ import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { soakHtml } from '../../chaos/report/html/soak-page.ts'
 import { verdictText } from '../../chaos/report/terminal/text.ts'
 import { REDACTED } from '../../foundation/secrets/redaction.ts'
+import { exactYaml } from '../../foundation/text/yaml-options.ts'
 import { sizeOf } from '../../local/state/log-file.ts'
 import { replaceFile } from '../output-file.ts'
 import { PROGRAM } from '../program-names.ts'
@@ -200,7 +201,7 @@ const hasEntry = (file: string): boolean =>
 
 /** Returns the text of a YAML file. Short lists and mappings take one line, as in the examples. */
 function yamlOf(value: object): string {
-  const document = new Document(value, { aliasDuplicateObjects: false })
+  const document = new Document(value, { ...exactYaml, aliasDuplicateObjects: false })
   visit(document, (_key, node, path) => {
     if (isCollection(node) && path.length > 5 && JSON.stringify(node).length < 70) node.flow = true
   })

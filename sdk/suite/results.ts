@@ -12,6 +12,7 @@ import { comparisonJunit } from '../../chaos/report/formats/junit.ts'
 import { comparisonHtml } from '../../chaos/report/html/comparison-page.ts'
 import { plural } from '../../foundation/text/format.ts'
 import { UsageError } from '../errors.ts'
+import { kindOfFile, wrongKindError } from '../file-kind.ts'
 import { replaceFile } from '../output-file.ts'
 import { statIfPossible } from '../output-stream.ts'
 import { isBeingWritten, markFolder, sizeIfUnchanged } from '../run-folder/mark.ts'
@@ -121,6 +122,8 @@ export const resultFileOf = (path: string): string =>
 export function readSuiteResult(path: string): SuiteResult {
   const fix = 'name a file that `chaos run --report-json` wrote for several runs, or the folder of a suite'
   const file = resultFileOf(path)
+  const kind = kindOfFile(file)
+  if (kind && kind.id !== 'suite-result') throw wrongKindError(file, kind, 'the result of a suite')
   let parsed: unknown
   try {
     if (statSync(file).size > MAX_RESULT_BYTES) throw new Error(`it has more than ${MAX_RESULT_BYTES / 2 ** 20} MiB`)

@@ -23,6 +23,7 @@ import { assertAble, mapOrRefuseAll } from '../../../sdk/refusals.ts'
 import { chosenWorld } from '../../../testnet/experiments/abilities.ts'
 import type { SetExit } from '../../exit-codes.ts'
 import type { ProgressDisplay } from '../../progress.ts'
+import { readAndNoteSkipped } from '../../read-documents.ts'
 import type { RunDisplay } from '../../run-display.ts'
 import type { Terminal } from '../../terminal.ts'
 import { clusterOf, type PlaceOptions } from '../place.ts'
@@ -83,7 +84,7 @@ export async function readRunSetup(argument: string, options: RunOptions, termin
   const file = experimentPath(argument)
   const inFolder = filesInFolder(file)
   const isFolder = inFolder !== undefined
-  const sources = await readSources(file, inFolder, options)
+  const sources = await readSources(file, inFolder, options, terminal)
   const [document] = sources
   if (!document) throw new UsageError(`${file} has no file with a ChaosExperiment`, 'name another folder')
   const cluster = chosen?.withNamespaceOf(document.written)
@@ -112,8 +113,11 @@ async function readSources(
   file: string,
   inFolder: readonly string[] | undefined,
   options: RunOptions,
+  terminal: Terminal,
 ): Promise<Source[]> {
-  const found = inFolder ? await readFolder(inFolder) : [{ file, ...readExperimentFile(file) }]
+  const found = inFolder
+    ? await readFolder(inFolder)
+    : [{ file, ...readExperimentFile(file, readAndNoteSkipped(file, terminal)) }]
   return found.map(source => ({ ...source, ...(options.for !== undefined && withSoakLength(source, options.for)) }))
 }
 

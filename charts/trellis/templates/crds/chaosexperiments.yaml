@@ -520,7 +520,7 @@ spec:
                                 maxLength: 4096
                           files:
                             type: object
-                            description: "Files to change before the commands run, as in `client.files`: the whole text, or fields of a TOML, JSON or .conf file. They stay changed at later starts."
+                            description: "Files to change before the commands run, as in `client.files`: the whole text, or fields of a TOML, JSON, YAML or .conf file. They stay changed at later starts."
                             x-kubernetes-preserve-unknown-fields: true
                           timeout:
                             description: "The time limit for all commands of `run` in one node. Default: `60s`. A duration, from `100ms` to `1h`."

@@ -2418,7 +2418,7 @@ spec:
                               maxLength: 4096
                           files:
                             type: object
-                            description: "Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON or .conf file of the preset or of the setup."
+                            description: "Files by their path in the node's folder: the whole text, or the fields to change in a TOML, JSON, YAML or .conf file of the preset or of the setup."
                             x-kubernetes-preserve-unknown-fields: true
                           settingsFiles:
                             description: "The files that hold the chain's settings and no secret, such as `genesis.json`, besides those that the preset names. Each is the end of a path: in `files`, in a command, of the setup or of a mount. They stay in the logs and the testnet.yaml of a run, from which the values of all other files are left out. At most 64 items."
