@@ -29,6 +29,8 @@ export async function removeLeftovers(): Promise<string[]> {
 /** Removes the thing if it exists. Two commands may do so at the same time. */
 async function remove(thing: NotedThing): Promise<void> {
   switch (thing.kind) {
+    case 'containers':
+      return await (await import('../local/containers/testnet-engine.ts')).removeLeftContainers(thing)
     case 'path':
       return await rm(thing.path, removalOptions)
     case 'testnet':

@@ -1,30 +1,75 @@
-// Copies the *added files* of a container: those that its programs have created outside its volumes. A node may keep
-// data there, and must not lose them when its container is replaced or removed.
-import { createReadStream, createWriteStream, mkdtempSync, rmSync } from 'node:fs'
+// Copies the *added files* of a container: those that its programs have created or rewritten outside the node's volumes.
+// A node may keep data there, and must not lose them when its container is replaced or removed.
+// A *store* is a folder on this machine with the added files of one node. It outlives the node's containers:
+//   paths.json   the added paths; a store without this file is incomplete
+//   0, 1, ...    the archive of each path, by its place in that list
+//   holder       the id of the container that has these files, and so may replace them with newer ones
+import { createReadStream, createWriteStream, existsSync, readFileSync } from 'node:fs'
+import { mkdir, rename, rm } from 'node:fs/promises'
+import type { IncomingMessage } from 'node:http'
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type Dockerode from 'dockerode'
-import { readJson, writeFileWhole } from '../state/state-folder.ts'
-import { type Engine, unlessMissing } from './engine.ts'
+import { readJson, removalOptions, writeFileWhole } from '../state/state-folder.ts'
+import { unlessMissing } from './engine.ts'
+import { tarOf } from './files.ts'
 import { CONTAINER_CONFIG } from './images/container.ts'
+import { isAnonymous } from './labels.ts'
 
 /** These paths belong to Trellis or to the engine, and not to the node. */
 const NOT_WRITTEN = /^\/(opt\/trellis[^/]*|etc\/(trellis|hosts|hostname|resolv\.conf|mtab)|dev|proc|sys|run)(\/|$)/
+/** Another image must keep its own programs, users and lists of packages, even if the node has rewritten these. */
+const OF_THE_IMAGE =
+  /^\/((usr\/(local\/)?)?(s?bin|lib\w*)\/|var\/lib\/(dpkg|apt|rpm)\/|etc\/(apk\/|(passwd|group|g?shadow)-?$|ld\.so\.))/
+/** The engine's numbers for the kinds of changes. */
+const CHANGE = { modified: 0, added: 1 }
+/** The bit of a folder in a file mode of Go. */
+const FOLDER_BIT = 2 ** 31
 
-/** Returns the topmost files and folders that the programs of a container have added to its image. */
-export function addedPaths(changes: readonly { Path: string; Kind: number }[], mounts: readonly string[]): string[] {
-  const leadsToMount = (path: string) => [...mounts, CONTAINER_CONFIG].some(mount => `${mount}/`.startsWith(`${path}/`))
-  const added = new Set(
-    changes.flatMap(({ Path, Kind }) => (Kind === 1 && !NOT_WRITTEN.test(Path) && !leadsToMount(Path) ? Path : [])),
-  )
-  return [...added].filter(path => !added.has(dirname(path)))
-}
+type Change = { readonly Path: string; readonly Kind: number }
+
+const contains = (outer: string, inner: string): boolean => `${inner}/`.startsWith(`${outer}/`)
 
 /**
- * A *store* is a folder with one archive for each added path. This file lists the paths, and the archives are named by
- * their index in it.
+ * Returns the topmost files and folders that the programs of a container have added to its image, or that are among the
+ * `further` paths. None of them is in one of the `mounts`, or has one in it.
  */
+export function addedPaths(changes: readonly Change[], mounts: readonly string[], further: readonly string[] = []) {
+  const meetsMount = (path: string) =>
+    [...mounts, CONTAINER_CONFIG].some(mount => contains(path, mount) || contains(mount, path))
+  const all = [...changes.flatMap(({ Path, Kind }) => (Kind === CHANGE.added ? Path : [])), ...further]
+  const added = new Set(all.filter(path => !NOT_WRITTEN.test(path) && !meetsMount(path)))
+  const isCovered = (path: string): boolean => path !== '/' && (added.has(dirname(path)) || isCovered(dirname(path)))
+  return [...added].filter(path => !isCovered(path))
+}
+
+/** Returns the files of the image into which the container has written since it was created. */
+async function rewrittenFiles(container: Dockerode.Container, changes: readonly Change[], createdAt: number) {
+  const folders = new Set(changes.map(({ Path }) => dirname(Path)))
+  const rewritten: string[] = []
+  for (const { Path: path, Kind } of changes) {
+    if (Kind !== CHANGE.modified || folders.has(path) || NOT_WRITTEN.test(path) || OF_THE_IMAGE.test(path)) continue
+    const answer: IncomingMessage | undefined = await unlessMissing(container.infoArchive({ path }))
+    const stat = answer?.resume().headers['x-docker-container-path-stat']
+    if (typeof stat !== 'string') continue
+    const { mode, mtime } = JSON.parse(Buffer.from(stat, 'base64').toString())
+    // The engine also lists a file that has only got another owner. That may be the old release of the client.
+    if (mode < FOLDER_BIT && Date.parse(mtime) >= createdAt) rewritten.push(path)
+  }
+  return rewritten
+}
+
 const indexFile = (store: string): string => join(store, 'paths.json')
+const holderFile = (store: string): string => join(store, 'holder')
+const draftOf = (store: string): string => `${store}+new`
+const pathsIn = (store: string) => readJson(indexFile(store)) as string[] | undefined
+
+/** Puts a complete draft in the place of the store. A killed process may have left one. */
+async function commitDraft(store: string): Promise<void> {
+  if (!existsSync(indexFile(draftOf(store)))) return
+  await rm(store, removalOptions)
+  await rename(draftOf(store), store)
+}
 
 export interface ArchiveTerms {
   readonly signal?: AbortSignal
@@ -43,47 +88,76 @@ export function storeArchive(archive: NodeJS.ReadableStream, file: string, { sig
   return pipeline(archive, counted, createWriteStream(file), { ...(signal && { signal }) })
 }
 
-/** Copies the added files of a container into an empty folder. */
-export async function storeAddedFiles(
-  container: Dockerode.Container,
-  store: string,
-  terms: ArchiveTerms = {},
-): Promise<void> {
-  const mounts = (await container.inspect()).Mounts.map(({ Destination }) => Destination)
-  const paths = addedPaths((await container.changes()) ?? [], mounts)
-  for (const [at, path] of paths.entries())
-    await storeArchive(await container.getArchive({ path }), `${store}/${at}`, terms)
-  writeFileWhole(indexFile(store), JSON.stringify(paths))
-}
-
-/** Copies the files that `storeAddedFiles` has stored into a container. Does nothing if the store does not exist. */
-export async function putAddedFiles(container: Dockerode.Container, store: string): Promise<void> {
-  const paths = (readJson(indexFile(store)) ?? []) as string[]
-  for (const [at, path] of paths.entries())
-    await unlessMissing(
-      container.putArchive(createReadStream(`${store}/${at}`), { path: dirname(path), copyUIDGID: false }),
-    )
-}
-
 /**
- * Replaces a container and carries its added files over. `replace` gets the stopped container, if it exists, and
- * returns the id of the new one.
+ * Copies the added files of a container into the store. The store stays as it is if that fails, or if the container
+ * has never got all files of the store.
  */
+export async function storeAddedFiles(container: Dockerode.Container, store: string, terms: ArchiveTerms = {}) {
+  await commitDraft(store)
+  const earlier = pathsIn(store)
+  const holder = existsSync(holderFile(store)) ? readFileSync(holderFile(store), 'utf8') : undefined
+  const { Id, Mounts, Created } = await container.inspect()
+  if (earlier && holder !== Id) return
+  // Without changes the engine answers `null`, which its client returns as bytes.
+  const answer: unknown = await container.changes()
+  const changes: Change[] = Array.isArray(answer) ? answer : []
+  // A volume that only another image declares has no name, and goes with the container.
+  const { passing = [], lasting = [] } = Object.groupBy(Mounts, ({ Name }) =>
+    isAnonymous(Name) ? 'passing' : 'lasting',
+  )
+  const targetsOf = (mounts: typeof Mounts) => mounts.map(({ Destination }) => Destination.replace(/\/+$/, ''))
+  const rewritten = await rewrittenFiles(container, changes, Date.parse(Created))
+  const draft = draftOf(store)
+  await rm(draft, removalOptions)
+  await mkdir(draft, { recursive: true })
+  const stored: string[] = []
+  for (const path of addedPaths(changes, targetsOf(lasting), [
+    ...rewritten,
+    ...targetsOf(passing),
+    ...(earlier ?? []),
+  ])) {
+    const archive = await unlessMissing(container.getArchive({ path }))
+    if (!archive) continue
+    await storeArchive(archive, join(draft, `${stored.length}`), terms)
+    stored.push(path)
+  }
+  // This throws if the paths were missing only because the whole container is.
+  await container.inspect()
+  writeFileWhole(holderFile(draft), Id)
+  writeFileWhole(indexFile(draft), JSON.stringify(stored))
+  await commitDraft(store)
+}
+
+/** Copies the files of the store into a container, which is given by its full id. The store need not exist. */
+export async function putAddedFiles(container: Dockerode.Container, store: string): Promise<void> {
+  await commitDraft(store)
+  const paths = pathsIn(store)
+  if (!paths) return
+  const put = (archive: NodeJS.ReadableStream, path: string) =>
+    container.putArchive(archive, { path, copyUIDGID: false })
+  for (const [at, path] of paths.entries()) {
+    const folder = dirname(path)
+    const found: IncomingMessage | undefined = await unlessMissing(container.infoArchive({ path: folder }))
+    // Another image may lack the folder. Any user may write in the new one, as in a volume of the node.
+    if (found) found.resume()
+    else await put(tarOf([{ path: folder, mode: 0o777 }]), '/')
+    await put(createReadStream(join(store, `${at}`)), folder)
+  }
+  writeFileWhole(holderFile(store), container.id)
+}
+
+/** Replaces a container and carries its added files over. `replace` gets the old container, and returns the new id. */
 export async function withAddedFiles(
-  { engine: { docker }, folder }: { readonly engine: Engine; readonly folder: string },
-  nameOrId: string,
+  { engine: { docker }, folder }: { readonly engine: { readonly docker: Dockerode }; readonly folder: string },
+  name: string,
   replace: (old?: Dockerode.Container) => Promise<string>,
 ): Promise<string> {
-  const before = await unlessMissing(docker.getContainer(nameOrId).inspect())
+  const before = await unlessMissing(docker.getContainer(name).inspect())
   if (!before || before.State.Status === 'removing') return await replace()
   const old = docker.getContainer(before.Id)
-  const stage = mkdtempSync(join(folder, 'added-'))
-  try {
-    await storeAddedFiles(old, stage)
-    const created = docker.getContainer(await replace(old))
-    await putAddedFiles(created, stage)
-    return created.id
-  } finally {
-    rmSync(stage, { recursive: true })
-  }
+  const store = join(folder, 'engine/added', before.Config.Labels['trellis.dev/node'] ?? name)
+  await storeAddedFiles(old, store)
+  const created = docker.getContainer(await replace(old))
+  await putAddedFiles(created, store)
+  return created.id
 }

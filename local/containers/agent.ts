@@ -15,7 +15,7 @@ import { required } from '../../foundation/required.ts'
 import { LocalError } from '../errors.ts'
 import type { LinkedTestnet } from '../network/links.ts'
 import type { LinkCalls } from '../network/protocol.ts'
-import { undoHold } from './agent/holds.ts'
+import { type Note, note } from '../state/ledger.ts'
 import {
   type AgentLaunch,
   awaitEarlierAgent,
@@ -25,7 +25,8 @@ import {
 } from './agent/launch.ts'
 import { AGENT_HEARTBEAT_MS, ANY_NODE, type GateTerms, type HoldKind, joinStreams } from './agent/protocol.ts'
 import { type Engine, engineMessage, unlessMissing } from './engine.ts'
-import { OWNER_LABEL, removeOwned } from './labels.ts'
+import { undoMarkedHolds } from './hold-marks.ts'
+import { OWNER_LABEL, ofOwner, ownedLabels, removeOwned } from './labels.ts'
 
 const MAX_CONNECTIONS = 1_024
 const NOTICE_END_MS = 2_000
@@ -80,6 +81,7 @@ export class EngineAgent {
   readonly #engine: Engine
   readonly #options: EngineAgentOptions
   readonly #agent: LaunchedAgent
+  readonly #note: Note
   readonly #tracked = new Map<string, Tracked>()
   readonly #held = new Map<string, HoldKind>()
   /** The nodes that have ever had link rules. */
@@ -90,11 +92,13 @@ export class EngineAgent {
   #undone: Promise<unknown> | undefined
   #closed: Promise<void> | undefined
 
-  private constructor(engine: Engine, options: EngineAgentOptions, agent: LaunchedAgent) {
+  private constructor(engine: Engine, options: EngineAgentOptions, agent: LaunchedAgent, noted: Note) {
     this.#engine = engine
     this.#options = options
     this.#agent = agent
-    const heartbeat = setInterval(() => agent.rpc.notify('now'), AGENT_HEARTBEAT_MS)
+    this.#note = noted
+    const beat = () => agent.rpc.notify('heartbeat', options.keepsVolumes?.() ?? false)
+    const heartbeat = setInterval(beat, AGENT_HEARTBEAT_MS)
     void agent.rpc.closed.then(async ({ message }) => {
       clearInterval(heartbeat)
       if (this.#closed) return
@@ -104,11 +108,16 @@ export class EngineAgent {
   }
 
   /**
-   * Starts the engine agent. From then on, everything with the owner's label is removed even if this process is killed.
+   * Starts the engine agent. From then on, everything with the owner's label is removed even if this process is killed:
+   * by the agent, or else by the next command.
    * @throws LocalError
    */
   static async start(engine: Engine, options: EngineAgentOptions): Promise<EngineAgent> {
-    const agent = new EngineAgent(engine, options, await launchAgent(engine, options))
+    const { owner, testnet } = options
+    // The data of a testnet go with its folder, which has a note of its own.
+    const keepVolumes = options.keepsVolumes !== undefined
+    const noted = note({ kind: 'containers', host: engine.host, labels: ownedLabels(owner, testnet), keepVolumes })
+    const agent = new EngineAgent(engine, options, await launchAgent(engine, options), noted)
     void agent.#followEvents().catch(error => agent.#closed ?? agent.#agent.rpc.close(error))
     return agent
   }
@@ -254,14 +263,14 @@ export class EngineAgent {
   }
 
   /** Undoes all holds and link rules, and removes everything that has the owner's label. */
-  close(keepVolumes = this.#options.keepVolumes ?? false): Promise<void> {
+  close(keepVolumes = false): Promise<void> {
     this.#closed ??= this.#close(keepVolumes)
     return this.#closed
   }
 
   async #close(keepVolumes: boolean): Promise<void> {
     const engine = this.#engine
-    const { owner } = this.#options
+    const owner = ofOwner(this.#options.owner)
     const { rpc, session, container, volume } = this.#agent
     this.#ending.abort()
     try {
@@ -276,6 +285,7 @@ export class EngineAgent {
       await removeOwned(engine, owner, { keepVolumes, except: [container.id, volume ?? ''] })
       await removeOwned(engine, owner, { keepVolumes })
       if (volume) await unlessMissing(engine.docker.getVolume(volume).remove())
+      this.#note.forget()
     } finally {
       session.destroy()
     }
@@ -283,10 +293,7 @@ export class EngineAgent {
 
   /** Lets all held containers run again, directly through the engine, because the engine agent is gone. */
   #undoHolds(): Promise<unknown> {
-    const { docker } = this.#engine
-    this.#undone ??= Promise.all(
-      this.#held.entries().map(([id, how]) => undoHold(docker.getContainer(id), how).catch(console.error)),
-    )
+    this.#undone ??= undoMarkedHolds(this.#engine.docker, this.#agent.labels).catch(console.error)
     return this.#undone
   }
 

@@ -43,7 +43,7 @@ export interface ContainerHooks {
    * Replaces the stopped or removed container by one with this build, or with the node's own build. Returns the id of
    * the new container, which need not run yet.
    */
-  recreate(build: OtherBuild | undefined, oldId: string): Promise<string>
+  recreate(build: OtherBuild | undefined): Promise<string>
   /** Is called after each start of the container. Returns the ids of the node's further containers. */
   prepare?(id: string): Promise<readonly string[]>
   /** Is called once, before the node supervisor is told to start the node. */
@@ -67,6 +67,8 @@ export class ContainerHandle implements SupervisedHandle {
   #queueEnd: Promise<unknown> = Promise.resolve()
   #phase: 'unwanted' | 'wanted' | 'over' = 'unwanted'
   #isStarting = true
+  /** Whether the container must be replaced before it starts. That stays true after a replacement that has failed. */
+  #needsNew = false
   #status: ProcessStatus = { state: 'stopped', pid: null, restarts: 0, hasCrashed: false }
   #logStart = 0
   #lastExitAt = 0
@@ -264,7 +266,10 @@ export class ContainerHandle implements SupervisedHandle {
   /** Starts the container again and connects to it. With `isNew`, a new container replaces it first. */
   async #reopen(isNew: boolean): Promise<void> {
     if (this.#phase === 'over') throw new ConnectionLost('the testnet is being taken down')
-    await this.open(isNew ? await this.#hooks.recreate(this.#builds.other ?? this.#builds.kept, this.#id) : this.#id)
+    this.#needsNew ||= isNew
+    const id = this.#needsNew ? await this.#hooks.recreate(this.#builds.other ?? this.#builds.kept) : this.#id
+    this.#needsNew = false
+    await this.open(id)
   }
 
   /** Gives the node this build, or its own build again if `build` is undefined. */

@@ -2,16 +2,16 @@
 // the forwarding of the nodes' ports to this machine.
 
 import { EventEmitter, setMaxListeners } from 'node:events'
-import { mkdirSync } from 'node:fs'
+import { LocalError } from '../errors.ts'
 import type { NodeSite, SiteOptions } from '../site.ts'
 import type { NodeRecord } from '../state/record.ts'
 import { recordedEngine } from '../state/record.ts'
-import { engineFolder } from '../state/state-folder.ts'
 import type { GateTerms } from './agent/protocol.ts'
 import { EngineAgent, type EngineAgentOptions, type EngineEventDetails } from './agent.ts'
 import type { Engine } from './engine.ts'
 import { importVolumes, keepAddedFiles, returnAddedFiles } from './kept-data.ts'
-import { ownedLabels } from './labels.ts'
+import { type Labels, ownedLabels } from './labels.ts'
+import { findOriginal, markAsOriginal } from './original-folder.ts'
 import { connectEngineOf, removeFromEngine } from './testnet-engine.ts'
 import { TestnetVolumes } from './volumes.ts'
 
@@ -30,7 +30,7 @@ export class EngineSession {
   volumes!: TestnetVolumes
   readonly folder: string
   /** The labels of all that is created for the testnet. */
-  readonly labels: Record<string, string>
+  readonly labels: Labels
   /** Reports what happens to any container of the engine, such as `pause` and `die`. */
   readonly events = new EventEmitter<{ container: [id: string, action: string, details: EngineEventDetails] }>()
   readonly #closed = new AbortController()
@@ -38,7 +38,6 @@ export class EngineSession {
   readonly signal = this.#closed.signal
   readonly #options: SiteOptions
   readonly #terms: SessionTerms
-  #hasAddedFiles = false
 
   constructor(options: SiteOptions, terms: SessionTerms = {}) {
     this.#options = options
@@ -59,29 +58,32 @@ export class EngineSession {
       if (!this.signal.aborted) this.#options.onLost(what)
       this.#closed.abort()
     }
+    const original = findOriginal(this.folder, record)
+    if (original)
+      throw new LocalError(
+        'other-spec',
+        `${this.folder} is a copy of ${original}, to which the volumes in the container engine belong`,
+        'delete the copy with `trellis down`; `trellis save` and `trellis up --from` copy a testnet with its volumes',
+      )
+    markAsOriginal(this.folder, record)
     this.engine = await connectEngineOf(record)
     this.volumes = new TestnetVolumes(this.engine, this.labels)
     // An earlier testnet supervisor may have died together with its engine agent, and left containers behind.
-    if (ownsNodes) await removeFromEngine(record, true)
+    if (ownsNodes) await removeFromEngine(this.folder, record, true)
     const terms = { ...this.#terms, owner: recordedEngine(record).owner, testnet: record.name, progress: warn, onLost }
     this.agent = await EngineAgent.start(this.engine, {
       ...terms,
       hasTools: ownsNodes,
-      keepVolumes: ownsNodes && keepsData(),
+      keepsVolumes: ownsNodes ? keepsData : undefined,
       relayPorts: record.relays?.map(({ at }) => at.port),
       onEvent: (...event) => this.events.emit('container', ...event),
     })
-    mkdirSync(engineFolder(this.folder), { recursive: true })
     if (record.restored) await importVolumes(this)
   }
 
-  /**
-   * Gives the new containers the files that their predecessors had outside their volumes. From now on, `close` stores
-   * those files again.
-   */
-  async returnAddedFiles(): Promise<void> {
-    await returnAddedFiles(this)
-    this.#hasAddedFiles = true
+  /** Gives the new containers the files that their predecessors had outside their volumes. */
+  returnAddedFiles(): Promise<void> {
+    return returnAddedFiles(this)
   }
 
   /** Resolves when the node's rules are installed in this container. */
@@ -108,7 +110,7 @@ export class EngineSession {
   async close(): Promise<void> {
     const { keepsData, warn } = this.#options
     this.#closed.abort()
-    if (keepsData() && this.#hasAddedFiles)
+    if (keepsData() && this.#terms.ownsNodes && this.agent)
       await keepAddedFiles(this).catch(error => warn(`the files outside the volumes are lost: ${error.message}`))
     await this.agent?.close(this.#terms.ownsNodes).catch(error => warn(`containers may be left: ${error.message}`))
   }

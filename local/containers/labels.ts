@@ -2,22 +2,45 @@
 // lacks them.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type Dockerode from 'dockerode'
+import { required } from '../../foundation/required.ts'
 
 export const OWNER_LABEL = 'trellis.dev/owner'
 export const TESTNET_OF_OWNER_LABEL = 'trellis.dev/testnet'
-/** The name of the node or the service that a container runs. */
+/** The random id of the process that has created the object. */
+const PROCESS_LABEL = 'trellis.dev/process'
+/** The name of the node or the service that a container runs. A further process of a node has `NODE.PROCESS`. */
 export const NODE_OF_CONTAINER_LABEL = 'trellis.dev/node'
 const MAX_REMOVAL_ROUNDS = 40
 const REMOVAL_PAUSE_MS = 250
+const THIS_PROCESS = crypto.randomUUID()
+
+export type Labels = Readonly<Record<string, string>>
 
 /**
- * Returns the labels of a testnet. `owner` is a random id that tells testnets in the same engine apart. The name of the
- * testnet is only for people.
+ * Returns the labels of what this process creates for a testnet. `owner` is a random id that tells testnets in the same
+ * engine apart. The name of the testnet is only for people.
  */
-export const ownedLabels = (owner: string, testnet: string): Record<string, string> => ({
+export const ownedLabels = (owner: string, testnet: string): Labels => ({
   [OWNER_LABEL]: owner,
   [TESTNET_OF_OWNER_LABEL]: testnet,
+  [PROCESS_LABEL]: THIS_PROCESS,
 })
+
+/** Returns the labels that all objects of a testnet have, whichever process has created them. */
+export const ofOwner = (owner: string): Labels => ({ [OWNER_LABEL]: owner })
+
+/** Returns the filters of a list for the objects that have all these labels. They must include the owner. */
+export function labelFilters(labels: Labels): { label: string[] } {
+  required(labels[OWNER_LABEL], 'the label of the owner')
+  return { label: Object.entries(labels).map(pair => pair.join('=')) }
+}
+
+/** Returns whether a listed object has all these labels. Some engines list those that have any one of them. */
+export const hasLabels = (labels: Labels, its: Labels | undefined): boolean =>
+  Object.entries(labels).every(([key, value]) => its?.[key] === value)
+
+/** Returns whether the engine has chosen this name of a volume. */
+export const isAnonymous = (volume = ''): boolean => /^[0-9a-f]{64}$/.test(volume)
 
 /** Removes a container immediately, with its volumes that have no name. */
 export async function removeContainer(container: Dockerode.Container): Promise<void> {
@@ -27,16 +50,17 @@ export async function removeContainer(container: Dockerode.Container): Promise<v
 }
 
 /**
- * Removes the owner's containers, and then its networks and volumes. It retries, because the engine agent may be
- * removing the same objects. `except` lists the ids of containers and the names of volumes that stay.
+ * Removes the containers that have all these labels, and then such networks and volumes. It retries, because the engine
+ * agent may be removing the same objects. `keepVolumes` keeps the volumes with data, and `except` lists the ids of
+ * containers and the names of volumes that stay too.
  * @throws The engine's error.
  */
 export async function removeOwned(
   { docker }: { readonly docker: Dockerode },
-  owner: string,
+  labels: Labels,
   { keepVolumes = false, except = [] as readonly string[] } = {},
 ): Promise<void> {
-  const filters = { label: [`${OWNER_LABEL}=${owner}`] }
+  const filters = labelFilters(labels)
   for (let round = 1; ; round++) {
     const errors: unknown[] = []
     const note = (error: { statusCode?: number }) => error.statusCode === 404 || errors.push(error)
@@ -48,12 +72,20 @@ export async function removeOwned(
       errors.push(error)
       return []
     })
-    const containers = listed.map(({ Id }) => Id)
+    const containers = listed.flatMap(({ Id, Labels }) => (hasLabels(labels, Labels) ? Id : []))
     await removeAll(containers, id => removeContainer(docker.getContainer(id)))
-    const networks = (await docker.listNetworks({ filters })).map(({ Id }) => Id)
+    const networks = (await docker.listNetworks({ filters })).flatMap(({ Id, Labels }) =>
+      hasLabels(labels, Labels) ? Id : [],
+    )
     await removeAll(networks, id => docker.getNetwork(id).remove())
-    const volumes = keepVolumes ? [] : (await docker.listVolumes({ filters })).Volumes?.map(({ Name }) => Name)
-    await removeAll(volumes ?? [], name => docker.getVolume(name).remove())
+    const { Volumes } = await docker.listVolumes({ filters })
+    const volumes = (Volumes ?? []).filter(
+      ({ Name, Labels }) => hasLabels(labels, Labels) && (!keepVolumes || isAnonymous(Name)),
+    )
+    await removeAll(
+      volumes.map(({ Name }) => Name),
+      name => docker.getVolume(name).remove(),
+    )
     if (errors.length === 0) return
     if (round === MAX_REMOVAL_ROUNDS) throw errors[0]
     await sleep(REMOVAL_PAUSE_MS)

@@ -2,6 +2,7 @@
 // volume is known by a *key*, the last part of its name, which stays the same through a stop and in a saved copy.
 
 import { createReadStream, createWriteStream } from 'node:fs'
+import { posix } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import type Dockerode from 'dockerode'
@@ -12,6 +13,18 @@ import { toolkitImage } from './toolkit.ts'
 
 /** A helper container mounts each volume at /volumes/KEY. */
 export const VOLUMES_FOLDER = '/volumes'
+
+/** This script creates the folder `wanted` and its parents, each with the owner and the mode of the one above. */
+const MAKE_FOLDER = `
+  let folder = '.'
+  for (const name of wanted.split('/')) {
+    const { uid, gid, mode } = fs.statSync(folder)
+    folder = path.join(folder, name)
+    if (fs.existsSync(folder)) continue
+    fs.mkdirSync(folder)
+    fs.chownSync(folder, uid, gid)
+    fs.chmodSync(folder, mode)
+  }`
 
 /** Creates and lists the volumes of one testnet, and reaches their files through helper containers. */
 export class TestnetVolumes {
@@ -42,6 +55,17 @@ export class TestnetVolumes {
     const { docker } = this.#engine
     await docker.createVolume({ Name: this.nameOf(key), Labels: this.#labels })
     return await docker.getVolume(this.nameOf(key)).inspect()
+  }
+
+  /**
+   * Returns the path on the engine's host of the folder `KEY/PATH`, for a bind mount. Before Docker 26, that is the
+   * only way to mount a part of a volume. A missing folder is created with the owner of its parent.
+   */
+  async folderAt(place: string): Promise<string> {
+    const [key = '', ...below] = place.split('/')
+    const { Mountpoint } = await this.ensure(key)
+    await this.run([key], `const wanted = ${JSON.stringify(place)}${MAKE_FOLDER}`, {})
+    return posix.join(Mountpoint, ...below)
   }
 
   /** Returns a helper container through which archives reach these volumes, and the further mounts. */
@@ -83,6 +107,23 @@ export class TestnetVolumes {
       HostConfig: { Binds, NetworkMode: 'none', SecurityOpt: ['label=disable'] },
     })
   }
+}
+
+/**
+ * Returns a mount for each volume that an image declares inside one of the node's `mounts`. Without it, the engine would
+ * hide the node's data there under an empty volume. A `place` is the key of a volume, followed by a path in it. Pure.
+ */
+export function mountsWithin<Mount extends { readonly target: string; readonly place?: string }>(
+  declared: readonly string[],
+  mounts: readonly Mount[],
+): (Mount & { place: string })[] {
+  const innermostFirst = mounts.toSorted((a, b) => b.target.length - a.target.length)
+  return declared.flatMap(path => {
+    const target = posix.resolve('/', path)
+    const outer = innermostFirst.find(mount => `${target}/`.startsWith(`${mount.target}/`))
+    if (!outer?.place || outer.target === target) return []
+    return { ...outer, target, place: outer.place + target.slice(outer.target.length) }
+  })
 }
 
 /** Returns a volume of the helper as a tar archive whose paths begin with its key. */

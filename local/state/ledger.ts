@@ -20,6 +20,13 @@ const thingSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('path'), path: z.string().regex(/\.trellis-[0-9a-f]{12}$|\/trellis-\w+-[0-9a-f]{12}$/) }),
   /** A testnet that is being started, or that is temporary. The mark of a new folder has the id (own-folder.ts). */
   z.object({ kind: z.literal('testnet'), folder: z.string(), id: z.string(), isTemporary: z.boolean() }),
+  /** The containers, networks and holds with these labels in an engine. The labels name the process (labels.ts). */
+  z.object({
+    kind: z.literal('containers'),
+    host: z.string(),
+    labels: z.record(z.string(), z.string()),
+    keepVolumes: z.boolean(),
+  }),
 ])
 export type NotedThing = z.infer<typeof thingSchema>
 

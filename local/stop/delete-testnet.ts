@@ -19,6 +19,6 @@ export function deleteTestnet(folder: string): void {
 }
 
 /** Removes what Trellis has created for the testnet in a container engine, if it uses one. @throws LocalError */
-export async function clearEngine(record: TestnetRecord | undefined, keepData = false): Promise<void> {
-  if (record?.engine) await (await import('../containers/testnet-engine.ts')).removeFromEngine(record, keepData)
+export async function clearEngine(folder: string, record: TestnetRecord | undefined, keepData = false): Promise<void> {
+  if (record?.engine) await (await import('../containers/testnet-engine.ts')).removeFromEngine(folder, record, keepData)
 }

@@ -16,7 +16,7 @@ export async function takeDown(
   progress: (text: string) => void,
 ): Promise<number> {
   const orphans = await stopTestnet(testnet, progress)
-  await clearEngine(testnet.record, keepData && !isUnused(testnet.folder))
+  await clearEngine(testnet.folder, testnet.record, keepData && !isUnused(testnet.folder))
   if (!keepData || isUnproven(testnet)) deleteTestnet(testnet.folder)
   return orphans
 }

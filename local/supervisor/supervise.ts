@@ -139,7 +139,8 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
     (keepsNothing && by !== 'request') ||
     lacksNeededNode ||
     options.isUnwanted?.()
-  if (isDeleted || (by !== 'request' && isUnused(folder))) await clearEngine(record).catch(error => warn(error.message))
+  if (isDeleted || (by !== 'request' && isUnused(folder)))
+    await clearEngine(folder, record).catch(error => warn(error.message))
   if (isDeleted) deleteTestnet(folder)
   else if (by === 'request' || !discardUnused(folder))
     leaveStopped(folder, { ...supervisor.record, reason: whatWasLost })

@@ -3,7 +3,7 @@
 // The rows of SECURITY.md about containers are tests of this file.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { writeFileSync } from 'node:fs'
+import { readdirSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import type Dockerode from 'dockerode'
@@ -14,7 +14,7 @@ import { EngineAgent } from '../../local/containers/agent.ts'
 import { containerExec } from '../../local/containers/attached/exec.ts'
 import type { Engine } from '../../local/containers/engine.ts'
 import { putFiles } from '../../local/containers/files.ts'
-import { ownedLabels, removeOwned } from '../../local/containers/labels.ts'
+import { ofOwner, ownedLabels, removeOwned } from '../../local/containers/labels.ts'
 import { ensureImage, followImageJob } from '../../local/containers/pull.ts'
 import { toolkitImage } from '../../local/containers/toolkit.ts'
 import type { NodeRecord } from '../../local/state/record.ts'
@@ -36,8 +36,10 @@ let engine: Engine
 beforeAll(async () => {
   own = await startEngine(kind)
   engine = own.engine
+  // The notes of the ledger go there.
+  vi.stubEnv('TRELLIS_HOME', own.shared)
 }, timeout)
-afterAll(() => own?.stop(), timeout)
+afterAll(() => own?.stop().finally(vi.unstubAllEnvs), timeout)
 
 describe.skipIf('missing' in programs)(kind, { timeout }, () => {
   const run = (...words: string[]) => $({ env: engine.env, quiet: true, nothrow: true })`${words}`.text()
@@ -89,7 +91,7 @@ describe.skipIf('missing' in programs)(kind, { timeout }, () => {
     expect(await run('docker', 'exec', container.id, 'cat', `/data/${path}`)).toBe('käy')
 
     await container.pause()
-    await removeOwned(engine, 'ours')
+    await removeOwned(engine, ofOwner('ours'))
     expect(await docker.listContainers({ all: true })).toEqual([])
     expect((await docker.listVolumes()).Volumes).toMatchObject([{ Name: 'theirs' }])
     expect((await docker.listNetworks()).map(({ Name }) => Name)).not.toContain('ours')
@@ -300,12 +302,43 @@ describe.skipIf('missing' in programs)(`the agent in ${kind}`, { timeout }, () =
   test.each(['during faults', 'before its agent starts'])('nothing stays when Trellis is killed %s', async when => {
     const before = await inventory()
     const args = ['test/fixtures/engine-supervisor.ts', ...(when === 'during faults' ? [Image, a.id, b.id] : [])]
-    expect(await once(spawn(process.execPath, args, { env: own.engine.env, stdio: 'inherit' }), 'exit')).toEqual([
-      null,
-      'SIGKILL',
-    ])
+    const env = { ...process.env, ...own.env }
+    expect(await once(spawn(process.execPath, args, { env, stdio: 'inherit' }), 'exit')).toEqual([null, 'SIGKILL'])
     await eventually(inventory).toEqual(before)
     expect(await leftIn('a')).toEqual([])
+  })
+
+  /** Lets a stand-in for Trellis pause `a` and kill `b`, and then kills both it and its agent. */
+  async function killBoth(): Promise<void> {
+    const args = ['test/fixtures/engine-supervisor.ts', Image, a.id, b.id, 'SIGSTOP']
+    const child = spawn(process.execPath, args, { env: { ...process.env, ...own.env }, stdio: ['ignore', 'pipe', 2] })
+    await once(child.stdout!, 'data')
+    const [found] = await docker.listContainers({ filters: { name: ['trellis-agent-net'] } })
+    await docker.getContainer(found!.Id).kill()
+    child.kill('SIGKILL')
+    await once(child, 'exit')
+    expect((await Promise.all([a, b].map(statusOf))).join()).toMatch(/paused,(exited|stopped)/)
+  }
+  const nextCommand = () => $({ quiet: true, nothrow: true })`bin/trellis status`
+  const notes = () => readdirSync(own.shared).filter(name => name.startsWith('.trellis-note'))
+
+  test('the next command cleans up when both Trellis and the agent are killed', async () => {
+    await nextCommand()
+    const before = [await inventory(), notes()]
+    await killBoth()
+    await nextCommand()
+    expect([await inventory(), notes()]).toEqual(before)
+  })
+
+  test('the next command leaves alone what the user has paused or stopped since', async () => {
+    await killBoth()
+    await a.unpause().then(() => a.pause())
+    await b.start().then(() => b.kill())
+    await b.wait()
+    await nextCommand()
+    expect((await Promise.all([a, b].map(statusOf))).join()).toMatch(/paused,(exited|stopped)/)
+    expect((await inventory()).join()).not.toContain('trellis-hold')
+    await Promise.all([a.unpause(), b.start()])
   })
 
   test('nothing stays when the agent is killed', async () => {

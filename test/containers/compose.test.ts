@@ -11,7 +11,7 @@ import { readRecord } from '../../local/state/record.ts'
 import { nodeLogFile } from '../../local/state/state-folder.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { enginePrograms, startEngine, type TestEngine } from './engines.ts'
-import { makeImage, testImage } from './images.ts'
+import { makeImage, testImage, withVolumes } from './images.ts'
 import { cometBlock, FILL_MEMORY, startIn } from './nodes.ts'
 
 const programs = await enginePrograms()
@@ -61,7 +61,8 @@ describe.skipIf('missing' in programs)('a Compose project', () => {
     writeFileSync(join(project, '.env'), 'WORD=it\n')
     await $`install -d -o 1000 -m 700 ${project}/build`
     await testImage(own.engine, 'cometbft-alpine')
-    image = await testImage(own.engine, 'cometbft-empty')
+    // A node of this release could not start if the volume hid its data.
+    image = await withVolumes(own.engine, await testImage(own.engine, 'cometbft-empty'), ['/cometbft/node0/data'])
     const releases = { next: { image }, sideBySide: true, downgrade: true }
     appendFileSync(join(project, 'testnet.yaml'), `  releases: ${JSON.stringify(releases)}\n`)
     const Image = await testImage(own.engine, 'busybox')

@@ -9,6 +9,7 @@ import { packageFolder } from '../../foundation/package-folder.ts'
 import { goProgram } from '../../foundation/programs/go-tool.ts'
 import { linkedLibraries, placeLibraries } from '../../foundation/programs/program-files.ts'
 import type { Engine } from '../../local/containers/engine.ts'
+import { tarOf } from '../../local/containers/files.ts'
 import { findImage, followImageJob } from '../../local/containers/pull.ts'
 import { debianClient } from '../clients/debian.ts'
 import { enginePrograms } from './engines.ts'
@@ -68,6 +69,14 @@ export async function makeImage({ docker }: Engine, name: string, recipe: ImageR
   await $`tar -C ${root} --numeric-owner -cf ${archive} .`
   const options = { repo: name, changes: ['ENV PATH=/usr/local/bin:/usr/bin:/bin', ...changes] }
   await followImageJob(await docker.importImage(archive, options))
+  return name
+}
+
+/** Makes an image that differs from `base` only in the volumes that it declares, and returns its name. */
+export async function withVolumes({ docker }: Engine, base: string, volumes: readonly string[]): Promise<string> {
+  const name = `${base}-with-volumes`
+  const context = tarOf([{ path: 'Dockerfile', content: `FROM ${base}\nVOLUME ${volumes.join(' ')}\n` }])
+  await followImageJob(await docker.buildImage(context, { t: name, forcerm: true }))
   return name
 }
 

@@ -9,30 +9,41 @@ import { UNKNOWN_PID } from '../../../api/observing/observation.ts'
 import { monotonicNow } from '../../../foundation/async/alarm.ts'
 import { NodeHold } from '../../../runtime/supervisor/hold.ts'
 import { unlessMissing } from '../engine.ts'
+import { markHold, undoHold } from '../hold-marks.ts'
+import type { Labels } from '../labels.ts'
 import type { HoldKind } from './protocol.ts'
-
-/** Lets the container run again. If somebody has stopped it during a pause, it stays stopped. */
-export async function undoHold(container: Dockerode.Container, how: HoldKind): Promise<void> {
-  const state = (await unlessMissing(container.inspect()))?.State
-  if (state?.Paused) await container.unpause()
-  else if (state && !state.Running && how !== 'pause') await container.start()
-}
 
 /**
  * Returns the `NodeHold` of a container, whose leases use monotonic time. The hold refuses a container that somebody
- * else has stopped or paused.
+ * else has stopped or paused. Its marks get the `labels`.
  */
-export const containerHold = (container: Dockerode.Container): NodeHold =>
-  new NodeHold(
+export function containerHold(docker: Dockerode, id: string, labels: Labels): NodeHold {
+  const container = docker.getContainer(id)
+  const marks: Dockerode.Volume[] = []
+  let startedAt = ''
+
+  async function mark(how: HoldKind): Promise<void> {
+    marks.push(await markHold(docker, labels, { id, how, startedAt, at: Date.now() }))
+  }
+
+  async function undo(how: HoldKind): Promise<void> {
+    await undoHold(container, how)
+    for (const each of marks) await unlessMissing(each.remove())
+    marks.length = 0
+  }
+
+  return new NodeHold(
     {
       async admit(was) {
         if (was === 'down') return
         const { Name, State } = await container.inspect()
         const isOurs = State.Status === 'running' || (State.Paused && was === 'frozen')
         if (!isOurs) throw new Error(`the container ${Name.slice(1)} is ${State.Status}`)
+        startedAt = State.StartedAt
       },
       async end(action, { was, graceMs }) {
         if (was === 'down') return noProcess
+        await mark('kill')
         if (was === 'frozen') await undoHold(container, 'pause')
         if (action === 'kill') await container.kill().then(() => container.wait())
         else await container.stop(graceMs ? { t: Math.ceil(graceMs / 1_000) } : {})
@@ -40,11 +51,13 @@ export const containerHold = (container: Dockerode.Container): NodeHold =>
       },
       async freeze({ was }) {
         if (was === 'frozen') return noProcess
+        await mark('pause')
         await container.pause()
         return { pid: UNKNOWN_PID }
       },
-      start: was => was === 'down' && undoHold(container, 'kill'),
-      thaw: was => was === 'frozen' && undoHold(container, 'pause'),
+      start: was => was === 'down' && undo('kill'),
+      thaw: was => was === 'frozen' && undo('pause'),
     },
     monotonicNow,
   )
+}

@@ -17,7 +17,7 @@ import { OutputTail } from '../../../foundation/text/output-tail.ts'
 import { LocalError } from '../../errors.ts'
 import { type Engine, engineMessage, unlessMissing } from '../engine.ts'
 import { DOCKER_SOCKET } from '../engine-address.ts'
-import { OWNER_LABEL, ownedLabels } from '../labels.ts'
+import { type Labels, labelFilters, ofOwner, ownedLabels } from '../labels.ts'
 import { toolkitImage } from '../toolkit.ts'
 import { type EngineAgentCalls, type EngineAgentSettings, MOUNTED_SOCKET, TUNNEL_LIMITS } from './protocol.ts'
 
@@ -37,7 +37,12 @@ export const HELPER_SETTINGS = {
   LogConfig: { Type: 'none', Config: {} },
 }
 
-export interface AgentLaunch extends Partial<Pick<EngineAgentSettings, 'keepVolumes' | 'hasTools'>> {
+export interface AgentLaunch extends Partial<Pick<EngineAgentSettings, 'hasTools'>> {
+  /**
+   * Returns whether the volumes with data must stay, which changes when a temporary testnet is kept. Without it, the
+   * owner has no such volumes.
+   */
+  readonly keepsVolumes?: (() => boolean) | undefined
   readonly owner: string
   readonly testnet: string
   /** Further labels for the container of the engine agent. */
@@ -54,11 +59,11 @@ export type LaunchedAgent = Awaited<ReturnType<typeof runAgent>>
 async function runAgent(
   { docker }: Engine,
   image: string,
-  { testnet, claims }: AgentLaunch,
+  { claims }: AgentLaunch,
   settings: EngineAgentSettings,
   socket?: string,
 ) {
-  const labels = ownedLabels(settings.owner, testnet)
+  const { labels } = settings
   const mounts = [
     socket && { Type: 'bind', Source: socket, Target: MOUNTED_SOCKET },
     // The engine fills an anonymous volume from the image, and removes it together with the container.
@@ -115,11 +120,11 @@ async function runAgent(
 }
 
 /**
- * Waits until an earlier engine agent of this owner has cleaned up after a killed testnet supervisor. Removes that
+ * Waits until an earlier engine agent with these labels has cleaned up after a killed testnet supervisor. Removes that
  * engine agent if it takes too long.
  */
-export async function awaitEarlierAgent({ docker }: Engine, owner: string): Promise<void> {
-  const filters = { label: [`${OWNER_LABEL}=${owner}`], name: [NAME_PREFIX] }
+export async function awaitEarlierAgent({ docker }: Engine, labels: Labels): Promise<void> {
+  const filters = { ...labelFilters(labels), name: [NAME_PREFIX] }
   for (let poll = 0; ; poll++) {
     const found = await unlessMissing(docker.listContainers({ filters }))
     if (found?.length === 0) return
@@ -134,21 +139,23 @@ export async function awaitEarlierAgent({ docker }: Engine, owner: string): Prom
  * @throws LocalError
  */
 export async function launchAgent(engine: Engine, launch: AgentLaunch): Promise<LaunchedAgent> {
-  const { owner, testnet, keepVolumes = false, hasTools = false } = launch
+  const { owner, testnet, hasTools = false } = launch
+  const keepVolumes = launch.keepsVolumes?.() ?? false
   // An earlier engine agent must be gone first, because it would remove the new containers.
-  const [image] = await Promise.all([toolkitImage(engine, launch.progress), awaitEarlierAgent(engine, owner)])
+  const [image] = await Promise.all([toolkitImage(engine, launch.progress), awaitEarlierAgent(engine, ofOwner(owner))])
+  const labels = ownedLabels(owner, testnet)
   let problem: unknown
   for (const socket of new Set([engine.socket, DOCKER_SOCKET, undefined])) {
     const name = `${NAME_PREFIX}${testnet}-${crypto.randomUUID().slice(0, 8)}`
     // The shell runs the removal if its input ends without a line, which means that this process was killed.
-    const removal = [process.execPath, join(packageFolder(), 'dist', PROGRAM), '--remove', name]
+    const removal = [process.execPath, join(packageFolder(), 'dist', PROGRAM), '--remove', JSON.stringify(labels)]
     const guard = spawn('/bin/sh', ['-c', 'read line || exec "$@"', 'sh', ...removal], {
       env: engine.env,
       detached: true,
       stdio: ['pipe', 'ignore', 'ignore'],
     })
     try {
-      return await runAgent(engine, image, launch, { name, owner, keepVolumes, hasTools }, socket)
+      return await runAgent(engine, image, launch, { name, labels, owner, keepVolumes, hasTools }, socket)
     } catch (error) {
       problem = error
     } finally {

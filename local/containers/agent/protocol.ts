@@ -9,6 +9,7 @@ import { type Duplex, finished } from 'node:stream'
 import type { NodeAction } from '../../../api/control/node-action.ts'
 import type { LinkedTestnet } from '../../network/links.ts'
 import type { LinkCalls } from '../../network/protocol.ts'
+import type { Labels } from '../labels.ts'
 
 /** The path at which the engine's socket is mounted in the engine agent. */
 export const MOUNTED_SOCKET = '/engine.sock'
@@ -31,7 +32,10 @@ export type HoldKind = Extract<NodeAction, 'pause' | 'kill' | 'halt'>
 export interface EngineAgentSettings {
   /** The name of the engine agent's container. */
   readonly name: string
+  /** The labels of that container, and of all that the engine agent creates. */
+  readonly labels: Labels
   readonly owner: string
+  /** Whether the volumes with data outlive a killed testnet supervisor. Each heartbeat says it anew. */
   readonly keepVolumes: boolean
   /** Whether the testnet has containers of its own, which need `toolsVolume`. */
   readonly hasTools: boolean
@@ -63,7 +67,8 @@ export interface NetworkEntry {
 export interface EngineAgentCalls extends LinkCalls {
   /** Returns whether the engine agent can reach the engine in which it runs. */
   hasEngine(): Promise<boolean>
-  /** Returns the engine's time in milliseconds since the epoch. The call also serves as the heartbeat. */
+  heartbeat(keepVolumes: boolean): void
+  /** Returns the engine's time in milliseconds since the epoch. */
   now(): number
   enter(node: string, entry: NetworkEntry): Promise<void>
   leave(node: string): Promise<void>

@@ -15,7 +15,7 @@ import { connectRpc } from '../../../foundation/rpc/connection.ts'
 import { type MachineLine, startMachineLine } from '../../../runtime/network/delay-line/pod-delays.ts'
 import type { NodeHold } from '../../../runtime/supervisor/hold.ts'
 import type { LinkedTestnet, Links } from '../../network/links.ts'
-import { OWNER_LABEL, removeOwned } from '../labels.ts'
+import { labelFilters, ofOwner, removeOwned } from '../labels.ts'
 import { containerHold } from './holds.ts'
 import { enterNetwork } from './network.ts'
 import {
@@ -44,9 +44,9 @@ const MAX_WAITING = 1_024
 /** Docker's DNS resolver listens at this address in each container, at a random port. */
 const ENGINE_RESOLVER = '127.0.0.11'
 
-const { name, owner, keepVolumes, hasTools }: EngineAgentSettings = JSON.parse(
-  required(process.argv[2], 'the argument with the settings'),
-)
+const settings: EngineAgentSettings = JSON.parse(required(process.argv[2], 'the argument with the settings'))
+const { name, labels, owner, hasTools } = settings
+let { keepVolumes } = settings
 const docker = new Dockerode({ socketPath: MOUNTED_SOCKET })
 /** The engine agent's own container. It is undefined if the socket is missing or leads to another engine. */
 const self = docker
@@ -99,10 +99,11 @@ async function nextAccepted(port: number): Promise<Socket> {
 
 const calls: EngineAgentCalls = {
   hasEngine: async () => (await self) !== undefined,
-  now() {
+  heartbeat(keeps) {
     missedHeartbeats = 0
-    return Date.now()
+    keepVolumes = keeps
   },
+  now: () => Date.now(),
   async enter(node, entry) {
     await rulesOf(node).move(await enterNetwork(entry, accept))
     if (started) await rulesOf(node).prepare(false)
@@ -122,7 +123,7 @@ const calls: EngineAgentCalls = {
   put: async request => (await links()).put(request),
   end: async request => (await links()).end(request),
   async hold(id, action, forMs, graceMs) {
-    const hold = holds.getOrInsertComputed(id, () => containerHold(docker.getContainer(id)))
+    const hold = holds.getOrInsertComputed(id, () => containerHold(docker, id, labels))
     await hold.act(action, { until: monotonicNow() + forMs, graceMs })
   },
   release: async id => (await holds.get(id)?.release()) ?? false,
@@ -156,10 +157,10 @@ const ownContainer = await self
 for (let sweep = 0, quiet = 0; ownContainer && sweep < SWEEPS.max && quiet < (hasTools ? SWEEPS.quiet : 2); sweep++) {
   if (sweep > 0) await pause(SWEEPS.pauseMs)
   try {
-    const found = await docker.listContainers({ all: true, filters: { label: [`${OWNER_LABEL}=${owner}`] } })
+    const found = await docker.listContainers({ all: true, filters: labelFilters(ofOwner(owner)) })
     quiet = (await releaseAll()) && found.length === 1 ? quiet + 1 : 0
     // The engine itself removes this container and its volume when this process ends.
-    await removeOwned({ docker }, owner, {
+    await removeOwned({ docker }, ofOwner(owner), {
       keepVolumes,
       except: [ownContainer.Id, ...ownContainer.Mounts.map(({ Name = '' }) => Name)],
     })

@@ -35,13 +35,14 @@ import {
   writeFileWhole,
 } from '../../state/state-folder.ts'
 import { programOutput } from '../../supervisor/local-node.ts'
-import { withAddedFiles } from '../added-files.ts'
 import type { GateTerms } from '../agent/protocol.ts'
 import { ContainerHandle } from '../container-handle.ts'
 import { EngineSession } from '../engine-session.ts'
 import { readSmallFile } from '../files.ts'
+import { forgetAddedFiles, retireContainer, returnAddedFiles } from '../kept-data.ts'
 import { ensureImage } from '../pull.ts'
 import { engineFailure, removeFromEngine } from '../testnet-engine.ts'
+import { mountsWithin, TestnetVolumes } from '../volumes.ts'
 import { type ComposeProject, OUTSIDE_ADVICE, SHOWN_LINES } from './command.ts'
 import { composeMachine, putState } from './data.ts'
 import { deriveProject } from './derive.ts'
@@ -50,6 +51,7 @@ import { isolationProblems } from './isolation.ts'
 import {
   type ComposeMember,
   type ComposeModel,
+  type ComposeMount,
   composeMembers,
   gracePeriodMs,
   projectSecrets,
@@ -78,13 +80,16 @@ export function composeSite(options: SiteOptions): NodeSite {
   const { startedBy = record.name, connectOutside } = required(testnet.spec.compose, 'spec.compose')
   /** The image of the next release. The previous release is the one that the project itself starts. */
   const nextImage = testnet.spec.releases?.next?.image
-  const sharedFile = join(testnetFolder(dirname(folder), startedBy), 'project.json')
+  const starterFolder = testnetFolder(dirname(folder), startedBy)
+  const sharedFile = join(starterFolder, 'project.json')
   /** This file exists once the setup services have made the data. */
   const layoutFile = join(engineFolder(folder), 'mounts.json')
   const keptLayout = readJson(layoutFile) as DataLayout | undefined
   const handles = new Map<string, ContainerHandle>()
   /** The members whose containers were replaced, with the other build if they have one. */
   const builds = new Map<string, OtherBuild | undefined>()
+  /** The further mounts of the members whose other image declares volumes inside theirs. */
+  const innerMounts = new Map<string, ComposeMount[]>()
   const hosts: Record<string, string> = {}
   const expansions = new Map(testnets.map(each => [each, expand(each)]))
   let isStarting = true
@@ -153,10 +158,8 @@ export function composeSite(options: SiteOptions): NodeSite {
         stopTimeoutMs: start.stopTimeoutMs,
         awaitsStart: builds.has(name),
       }
-      return withSupervisor({ ...service, image }, Config, {
-        name,
-        supervisor,
-      })
+      const volumes = [...(service.volumes ?? []), ...(innerMounts.get(name) ?? [])]
+      return withSupervisor({ ...service, image, volumes }, Config, { name, supervisor })
     })
   }
 
@@ -205,6 +208,17 @@ export function composeSite(options: SiteOptions): NodeSite {
     })
   }
 
+  /** Returns the mounts that keep the member's data visible under its present image. */
+  function innerMountsOf(member: ComposeMember): Promise<ComposeMount[]> {
+    const declared = Object.keys(processOf(member).Config.Volumes ?? {})
+    const mounts = required(project.plan.mounts.get(member), 'the mounts of', member.key)
+    const volumes = new TestnetVolumes(session.engine, shared.place.labels)
+    return Array.fromAsync(mountsWithin(declared, mounts), async ({ place, target, read_only }) => {
+      const source = await volumes.folderAt(place)
+      return { type: 'bind', source, target, read_only, bind: { create_host_path: true } }
+    })
+  }
+
   /** Replaces the member's container by one with this build, which does not run yet. Returns its id. */
   async function recreate(member: ComposeMember, build: OtherBuild | undefined): Promise<string> {
     const guest = members.find(other => other !== member && !other.isSetup && other.namespace === member.key)
@@ -212,7 +226,12 @@ export function composeSite(options: SiteOptions): NodeSite {
     if (build?.image) shared.images[build.image] = await ensureImage(session.engine, build.image)
     builds.set(member.name, build)
     await putState(session.engine, shared.writer, configFiles([member.name]))
-    const ids = await project.up(derived(), ['--no-start', '--no-deps', '--force-recreate', member.key])
+    innerMounts.set(member.name, await innerMountsOf(member))
+    // All containers belong to the testnet that has started the project, and so do their files.
+    const starter = { engine: session.engine, labels: shared.place.labels, folder: starterFolder }
+    await retireContainer(starter, member.name)
+    const ids = await project.up(derived(), ['--no-start', '--no-deps', member.key])
+    await returnAddedFiles(starter, member.name)
     return required(ids.get(member.key), 'the container of', member.key)
   }
 
@@ -260,8 +279,10 @@ export function composeSite(options: SiteOptions): NodeSite {
       ...configFiles(memberNames(each), each),
     ])
     await putState(engine, shared.writer, files)
-    if (keptLayout) await project.up(derived(), ['--no-start'])
-    await session.returnAddedFiles()
+    if (keptLayout) {
+      await project.up(derived(), ['--no-start'])
+      await returnAddedFiles(session)
+    } else await forgetAddedFiles(folder)
     const ids = await project.up(derived(), ['--detach', '--no-recreate'])
     if (!keptLayout) writeFileWhole(layoutFile, JSON.stringify(dataLayoutOf(project.plan)))
     return ids
@@ -301,7 +322,7 @@ export function composeSite(options: SiteOptions): NodeSite {
   /** Starts or joins the project, connects to this testnet's containers, and waits until its nodes are ready. */
   async function open(signal: AbortSignal): Promise<void> {
     // A first start that was killed may have left half of the data.
-    if (!keptLayout) await removeFromEngine(record, false)
+    if (!keptLayout) await removeFromEngine(folder, record, false)
     const opened = session.open()
     const [read] = await Promise.all([
       composeProjectOf(testnet, record.file, process.env).finally(() => opened),
@@ -377,7 +398,7 @@ export function composeSite(options: SiteOptions): NodeSite {
         node,
         { ...reports, container, exits },
         {
-          recreate: (build, oldId) => withAddedFiles(session, oldId, () => recreate(memberOf(node.name), build)),
+          recreate: build => recreate(memberOf(node.name), build),
           port: () => portsOf(memberOf(node.name)).supervisor,
         },
       )

@@ -46,7 +46,7 @@ export const dataPathsOf = ({ group }: NodePlacement, { Volumes }: ImageConfig):
 
 /**
  * Returns the options, the volumes and the files for the node's container, or for the container of one of its further
- * processes.
+ * processes. If the node runs another image, `image` must have the volumes of its own.
  */
 export function planContainer(node: NodePlacement, image: ImageConfig, process?: string) {
   const { spec, group, stopTimeoutMs } = node
