@@ -6,8 +6,11 @@ import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { testnetKind } from '../api/check/testnet.ts'
 import { escapePlaceholders, fill, placeholdersIn } from '../api/client/placeholders.ts'
 import { vary } from '../api/experiment/vary.ts'
-import { referencedValues, withReferences } from '../api/testnet/references.ts'
+import { referencedValues, withoutValues, withReferences } from '../api/testnet/references.ts'
+import { testnetSchema } from '../api/testnet/testnet.ts'
+import { whyOtherChain } from '../local/saved/manifest.ts'
 import { readTestnet, readTestnetFile } from './documents.ts'
+import { savedTestnet } from './local/saved.ts'
 import { documentsForCluster } from './scripts.ts'
 
 const KEY = `0x${'17'.repeat(32)}`
@@ -140,6 +143,20 @@ test('a stored Testnet has the references again, also after JSON and a variation
     env: { A: KEY, B: 'varied', C: 'plain' },
     files: { jwt: 'made-up-jwt' },
   })
+})
+
+test('a saved Testnet has no key and no variable, still fits its file, and reads them again for a start', () => {
+  vi.stubEnv('MADE_UP_KEY', KEY)
+  const reference = { fromEnv: 'MADE_UP_KEY' }
+  const client = { ...accountWith(reference), env: { A: reference }, files: { 'genesis.json': { fromFile: 'g.json' } } }
+  const file = testnetWith(client, { 'g.json': '{"height":1}' })
+  const testnet = readTestnet(file, undefined)
+  const manifest = { testnet: testnetSchema.parse(withoutValues(testnet)), file, nodes: [] }
+  expect(JSON.stringify(manifest)).not.toContain('1717')
+  expect(whyOtherChain(testnet, manifest)).toBeUndefined()
+  expect(savedTestnet(manifest).spec).toEqual(testnet.spec)
+  vi.stubEnv('MADE_UP_KEY', '')
+  expect(() => savedTestnet(manifest)).toThrow(/the saved Testnet net.*MADE_UP_KEY is not set/)
 })
 
 test('a cluster gets no Testnet with references', () => {

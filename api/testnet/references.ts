@@ -158,6 +158,29 @@ export function withReferences<Document extends TestnetLike>(
   }
 }
 
+/** These decide which chain a Testnet is, and the data of its nodes have them anyway, or the keys that follow. */
+const isOfChain = matching(['seed', 'groups.*.client.files.**'])
+
+/**
+ * Returns one Testnet for a saved file. It is still valid, but has stand-ins for the values that no comparison of
+ * chains needs. `withReferences` gives its references again.
+ */
+export function withoutValues<Document extends TestnetLike>(testnet: Document): Document {
+  const kept: ResolvedReference[] = []
+  const spec = replaceResolved(testnet, resolved => {
+    const text = isOfChain(resolved.path) ? resolved.text : `(reference ${kept.length})`
+    kept.push({ ...resolved, text })
+    return text
+  })
+  if (kept.length === 0) return testnet
+  const { metadata } = withReferences(testnet)
+  return {
+    ...testnet,
+    metadata: { ...metadata, annotations: { ...metadata.annotations, ...annotationsOf(kept) } },
+    spec,
+  }
+}
+
 /** Returns the reference with `change` applied to its path, if it has one. */
 export function withReferencePath(reference: Reference, change: (path: string) => string): Reference {
   if ('fromFile' in reference) return { ...reference, fromFile: change(reference.fromFile) }

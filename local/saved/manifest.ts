@@ -5,7 +5,6 @@ import { z } from 'zod'
 import { timeJumpsSchema } from '../../api/control/time-jumps.ts'
 import { siteTexts } from '../../api/sites.ts'
 import { MAX_TESTNETS } from '../../api/testnet/bridge.ts'
-import { joinTestnets } from '../../api/testnet/several-testnets.ts'
 import { seedOf, type Testnet, testnetSchema } from '../../api/testnet/testnet.ts'
 import { StoredFormat } from '../../foundation/stored-format.ts'
 import { CHAIN_ID_ANNOTATION, chainIdOf } from '../../testnet/configs/genesis.ts'
@@ -58,10 +57,6 @@ export interface SavedFile {
 /** Returns where the saved chain continues, such as `height 12 of chain.tgz`. `path` is shown as it is given. */
 export const savedPlaceText = ({ height }: SaveManifest, path: string): string =>
   `${height === undefined ? 'the failure in' : `height ${height} of`} ${path}`
-
-/** Returns the saved Testnet, with the others of its file. */
-export const savedTestnet = ({ testnet, others = [] }: SaveManifest): Testnet =>
-  joinTestnets([testnet, ...others.map(other => other.testnet)])
 
 /** Returns what each listed node had reported of itself, by its name. */
 export const savedIdentities = ({ testnet }: SaveManifest) =>

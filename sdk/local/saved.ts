@@ -1,5 +1,10 @@
-import { resolve } from 'node:path'
-import type { SavedFile } from '../../local/saved/manifest.ts'
+import { dirname, resolve } from 'node:path'
+import { formatPath, InputError } from '../../api/parsing/errors.ts'
+import { withReferences } from '../../api/testnet/references.ts'
+import { joinTestnets } from '../../api/testnet/several-testnets.ts'
+import type { Testnet } from '../../api/testnet/testnet.ts'
+import type { SavedFile, SaveManifest } from '../../local/saved/manifest.ts'
+import { resolveReferences } from '../references.ts'
 
 /**
  * Opens a file that `trellis save` or a failed run wrote, if a path is given. The code for archives is loaded only in
@@ -9,4 +14,20 @@ import type { SavedFile } from '../../local/saved/manifest.ts'
 export const openSavedIfNamed = async (path: string | undefined): Promise<SavedFile | undefined> =>
   path === undefined ? undefined : (await import('../../local/saved/archive.ts')).openSaved(resolve(path))
 
-export { savedTestnet } from '../../local/saved/manifest.ts'
+/** Returns the saved Testnet with the others of its file, and reads their references again. @throws InputError */
+export function savedTestnet({ others = [], ...first }: SaveManifest): Testnet {
+  const all = [first, ...others].map(({ testnet, file }) => {
+    const { plain, violations } = resolveReferences(withReferences(testnet), dirname(file), process.env)
+    if (violations.length === 0) return plain as Testnet
+    const saved = `the saved Testnet ${testnet.metadata.name}`
+    throw new InputError(
+      violations.map(({ path, message, fix }) => ({
+        file: saved,
+        path: formatPath(path),
+        message,
+        fix: `${fix}; or name your own file of this Testnet before --from`,
+      })),
+    )
+  })
+  return joinTestnets(all)
+}
