@@ -29,6 +29,9 @@ interface InitOptions extends ExistingOptions {
   readonly client: StarterClient
 }
 
+/** The contents of files, by their names. */
+type Texts = Readonly<Record<string, string>>
+
 const repeatable = (flags: string, meaning: string): Option =>
   new Option(flags, `${meaning}; may be repeated`).argParser((value, earlier: string[] = []) => [...earlier, value])
 
@@ -37,7 +40,7 @@ export function addInit(program: Command, terminal: Terminal): void {
     .command('init')
     .summary('write a testnet and an experiment to start from')
     .description(
-      'Writes a commented testnet.yaml and experiment.yaml into the folder, by default the current one. Beside them it writes the JSON Schemas with which editors complete and explain their fields. With --from, --containers or --pods, it looks at your own nodes instead, asks what it cannot find out, writes only testnet.yaml, and says which checks will run. It starts a Compose project as a private copy. The answers of flags are about the largest chain. It never overwrites a file.',
+      'Writes a commented testnet.yaml and experiment.yaml into the folder, by default the current one. Beside them it writes the JSON Schemas with which editors complete and explain their fields. With --from, --containers or --pods, it looks at your own nodes instead, asks what it cannot find out, writes testnet.yaml, which refers to its secrets, and says which checks will run. It starts a Compose project as a private copy. The answers of flags are about the largest chain. It never overwrites a file.',
     )
     .argument('[folder]', 'where to write the files; created if it is missing')
     .addOption(
@@ -77,7 +80,10 @@ export function addInit(program: Command, terminal: Terminal): void {
       new Option('--survives-crash <what>', 'answers which blocks survive a crash').choices(Object.keys(crashPromises)),
     )
     .option('--validators <names>', 'answers which nodes make blocks: A,B')
-    .option('--account-key <key>', 'answers which account pays for transactions, by its private key or mnemonic')
+    .option(
+      '--account-key <key>',
+      'answers which account pays for transactions: its private key or mnemonic, best as fromEnv:NAME or fromFile:PATH',
+    )
     .option('-y, --yes', 'takes the guess for every other question, as without a terminal')
   addPlaceOptions(command).action(async (folder: string | undefined = '.', { client, ...options }: InitOptions) => {
     if (options.from ?? options.containers ?? options.pods) return await initExisting(folder, options, terminal)
@@ -97,8 +103,8 @@ export function addInit(program: Command, terminal: Terminal): void {
 async function initExisting(folder: string, options: ExistingOptions, terminal: Terminal): Promise<void> {
   refuseExisting(folder, [starterFiles.testnet])
   const file = join(folder, starterFiles.testnet)
-  const { text, advice } = await describeExisting(folder, file, options, terminal)
-  writeNewFiles(folder, { [starterFiles.testnet]: text })
+  const { text, secretFiles, advice } = await describeExisting(folder, file, options, terminal)
+  writeNewFiles(folder, { [starterFiles.testnet]: text }, secretFiles)
   terminal.out([`Wrote ${file}:\n`, text, withProgramName(advice, terminal.env)].join('\n'))
 }
 
@@ -112,13 +118,15 @@ function refuseExisting(folder: string, names: readonly string[]): void {
 }
 
 /**
- * Writes the files into the folder.
+ * Writes the files into the folder. Only this user can read the `secretFiles`.
  * @throws UsageError if it cannot write, or if one of the files exists, in which case it writes none
  */
-function writeNewFiles(folder: string, files: Readonly<Record<string, string>>): void {
-  refuseExisting(folder, Object.keys(files))
+function writeNewFiles(folder: string, files: Texts, secretFiles: Texts = {}): void {
+  refuseExisting(folder, Object.keys({ ...files, ...secretFiles }))
   try {
     mkdirSync(folder, { recursive: true })
+    for (const [name, text] of Object.entries(secretFiles))
+      writeFileSync(join(folder, name), text, { flag: 'wx', mode: 0o600 })
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text, { flag: 'wx' })
   } catch (error) {
     throw new UsageError(`cannot write to ${folder}: ${(error as Error).message}`, 'name another folder')

@@ -1,10 +1,12 @@
 // The part of `trellis init` that describes existing nodes: those of a Compose file, and those that are already
 // running.
 import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { ATTACH_ALLOWED, ATTACH_LABEL } from '../../api/cluster/pod-members.ts'
 import { commandTag } from '../../foundation/text/command-line.ts'
 import type { Cluster } from '../../sdk/cluster/connect.ts'
 import { InterruptedError, UsageError } from '../../sdk/errors.ts'
+import { kindOfFile, wrongKindError } from '../../sdk/file-kind.ts'
 import type { DescribedSource } from '../../sdk/init/init.ts'
 import type { Asker, InitAnswers } from '../../sdk/init/questions.ts'
 import type { NodeSelection, NodeSource } from '../../sdk/init/source.ts'
@@ -29,12 +31,23 @@ export interface ExistingOptions extends InitAnswers, PlaceOptions {
 
 const isUrl = (word: string): boolean => /^https?:\/\//.test(word)
 
+/** Refuses a file that is known to be something else. Compose itself reads UTF-16. @throws UsageError */
+function assertComposeFile(source: string): void {
+  // This message does not quote the URL, which may have credentials.
+  if (/:\/\/|:[^/]*@/.test(source) && !existsSync(source))
+    throw new UsageError('--from has a URL that is not http or https', 'write it like http://127.0.0.1:8545')
+  const kind = kindOfFile(source)
+  if (kind && kind.id !== 'compose' && kind.id !== 'utf-16') throw wrongKindError(source, kind, 'a Compose file')
+}
+
 /**
- * Examines the nodes. Returns the text for `file`, which is in `folder`, and the advice to print once it is written.
+ * Examines the nodes. Returns the text for `file`, which is in `folder`, the files with its secrets, and the advice to
+ * print once they are written.
  * @throws UsageError, LocalError
  */
 export async function describeExisting(folder: string, file: string, options: ExistingOptions, terminal: Terminal) {
   const { from = [], pods, profile, envFile, connectOutside } = options
+  for (const source of from) if (!isUrl(source)) assertComposeFile(source)
   if (from.some(isUrl) && !from.every(isUrl))
     throw new UsageError('--from has both files and URLs', 'name either Compose files or the URLs of nodes')
   if ((profile ?? envFile ?? connectOutside) && from.every(isUrl))
@@ -42,6 +55,11 @@ export async function describeExisting(folder: string, file: string, options: Ex
   if (!pods && (options.context ?? options.namespace ?? options.kubeconfig))
     throw new UsageError('a cluster has no use without --pods', 'select your pods, as in --pods app=chain')
   const { describeSource } = await import('../../sdk/init/init.ts')
+  const { SECRETS_FILE, SecretPlaces } = await import('../../sdk/init/secret-places.ts')
+  const absolute = (paths: string[] = []): string[] => paths.filter(path => !isUrl(path)).map(path => resolve(path))
+  const places = new SecretPlaces(folder, terminal.env, { files: absolute(from), envFiles: absolute(envFile) })
+  // A variable or a file that is missing is refused before anything starts.
+  if (options.accountKey !== undefined) places.readAnswer(options.accountKey)
   const cluster = pods ? await clusterOf({ context: true, ...options }, terminal) : undefined
   return await interruptible(terminal, async (progress, signal) => {
     const askPerson = askerAt(process.stdin, process.stderr, signal)
@@ -53,10 +71,22 @@ export async function describeExisting(folder: string, file: string, options: Ex
     let source: NodeSource | undefined
     try {
       source = await openSource(folder, options, { cluster, env: terminal.env, progress, signal })
-      const described = await describeSource(source, { waitMs: options.wait, progress, signal, answers: options, ask })
+      const described = await describeSource(source, {
+        waitMs: options.wait,
+        progress,
+        signal,
+        answers: options,
+        ask,
+        places,
+      })
       const steps = nextSteps(described, source.selection, file, terminal, cluster)
-      const warnings = described.keyOrigins.map(origin => `${file} has a private key, which is ${origin}.`)
-      return { text: described.text, advice: [...checkTables(described, terminal), ...warnings, ...steps].join('\n') }
+      const { secretsText } = places
+      const warning = `${join(folder, SECRETS_FILE)} has the secrets to which ${file} refers. Do not commit it.\n`
+      return {
+        text: described.text,
+        secretFiles: secretsText ? { [SECRETS_FILE]: secretsText } : undefined,
+        advice: [...checkTables(described, terminal), ...(secretsText ? [warning] : []), ...steps].join('\n'),
+      }
     } catch (error) {
       throw signal.aborted ? new InterruptedError('interrupted', 'nothing was written') : error
     } finally {

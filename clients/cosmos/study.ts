@@ -7,7 +7,7 @@ import { DEVELOPER_MNEMONIC } from '../../api/access.ts'
 import { askCometbft } from '../cometbft/rpc.ts'
 import { apiTargetOf } from '../observer/api-target.ts'
 import type { ObservedNode } from '../observer/observed-node.ts'
-import type { ApiStudy, KnownSecret, Payer } from '../observer/study/api-study.ts'
+import type { ApiStudy, KnownSecret, Payer, SecretAccount } from '../observer/study/api-study.ts'
 import { STAKING_PARAMETERS } from './given-accounts.ts'
 import { accountsOfSecret } from './secret-accounts.ts'
 import { balanceIn, balanceRequest } from './wallet.ts'
@@ -19,7 +19,7 @@ const EVM_PARAMETERS = { path: '/cosmos.evm.vm.v1.Query/Params' }
 const MAX_ACCOUNTS = 4
 
 export const cosmosStudy: ApiStudy = {
-  publicSecrets: [{ secret: DEVELOPER_MNEMONIC, origin: 'from the mnemonic that test tools use' }],
+  publicSecrets: [{ secret: DEVELOPER_MNEMONIC, origin: 'from the mnemonic that test tools use', isPublic: true }],
   findPayer,
 }
 
@@ -35,17 +35,16 @@ async function findPayer({ client }: ObservedNode, secrets: readonly KnownSecret
   if (!staking || !auth) return undefined
   const { bondDenom } = QueryParamsResponse.decode(staking).params
   const { bech32Prefix } = Bech32PrefixResponse.decode(auth)
-  const funded = new Map<string, { privateKey: string; origin: string; balance: bigint }>()
-  for (const { secret, origin } of secrets) {
+  const funded = new Map<string, { account: SecretAccount; balance: bigint }>()
+  for (const source of secrets) {
     if (funded.size >= MAX_ACCOUNTS) break
-    for (const { address, privateKey } of accountsOfSecret(secret, bech32Prefix, evm !== undefined)) {
-      const answer = await query(balanceRequest(address, bondDenom))
+    for (const account of accountsOfSecret(source.secret, bech32Prefix, evm !== undefined)) {
+      const answer = await query(balanceRequest(account.address, bondDenom))
       const balance = BigInt(answer ? balanceIn(answer) : 0)
-      if (balance > 0n) funded.getOrInsert(address, { privateKey, origin, balance })
+      if (balance > 0n) funded.getOrInsert(account.address, { account: { ...account, source }, balance })
     }
   }
   const [first] = funded.values()
-  const accounts = [...funded].map(([address, { privateKey }]) => ({ address, privateKey }))
-  const origins = new Set(funded.values().map(({ origin }) => origin))
-  return first && { kind: 'accounts', accounts, origin: [...origins].join(', or '), balance: first.balance }
+  const accounts = Array.from(funded.values(), ({ account }) => account)
+  return first && { kind: 'accounts', accounts, balance: first.balance }
 }

@@ -39,7 +39,7 @@ export const ethereumStudy: ApiStudy = {
   consensus: readConsensus,
   validatorIn: addressInKeyFile,
   publicSecrets: Object.entries(publicKeys).flatMap(([tool, keys]) =>
-    keys.map(secret => ({ secret, origin: `a public one of ${tool}` })),
+    keys.map(secret => ({ secret, origin: `a public one of ${tool}`, isPublic: true })),
   ),
   findPayer,
 }
@@ -81,12 +81,13 @@ async function findPayer(node: ObservedNode, secrets: readonly KnownSecret[]): P
   const rpc = new EthereumRpc(node)
   const balanceOf = async (address: string): Promise<bigint> =>
     (await unlessRefused(rpc.ask(ethereumAmount, 'eth_getBalance', address, 'latest'))) ?? 0n
-  for (const { secret, origin } of secrets) {
-    const key = keyFromSecret(secret, ethereumKeyPath(0))
+  const hdPath = ethereumKeyPath(0)
+  for (const source of secrets) {
+    const key = keyFromSecret(source.secret, hdPath)
     if (!key) continue
-    const account = { address: ethereumAddress(key), privateKey: `0x${key.toHex()}` }
+    const account = { address: ethereumAddress(key), privateKey: `0x${key.toHex()}`, hdPath, source }
     const balance = await balanceOf(account.address)
-    if (balance >= LEAST_BALANCE_WEI) return { kind: 'accounts', accounts: [account], origin, balance }
+    if (balance >= LEAST_BALANCE_WEI) return { kind: 'accounts', accounts: [account], balance }
   }
   const unlocked = (await unlessRefused(rpc.ask(z.array(z.string()).nullable(), 'eth_accounts'))) ?? []
   for (const address of unlocked.slice(0, MAX_UNLOCKED))

@@ -1,8 +1,10 @@
 // Starts a private copy of a Compose project, for `init` to examine.
-import { basename, dirname, relative, resolve } from 'node:path'
+import { basename, dirname, isAbsolute, relative, resolve } from 'node:path'
+import type { KnownSecret } from '../../clients/observer/study/api-study.ts'
 import type { ComposeFiles } from '../../local/containers/compose/command.ts'
 import { recipeOf } from '../../local/containers/compose/model.ts'
 import { tryProject } from '../../local/containers/compose/start.ts'
+import { envFilesOf, readEnvFile } from '../references.ts'
 import { containerMember } from './container-source.ts'
 import { projectFiles } from './project-files.ts'
 import { findProjectSecrets } from './project-secrets.ts'
@@ -28,13 +30,24 @@ export async function composeSource(
     terms,
   )
   const home = dirname(resolve(composeFiles.files[0] ?? '.'))
+  const compose = placed(path => relative(folder, path))
+  let known: KnownSecret[] | undefined
+  const secrets = (): KnownSecret[] => (known ??= findProjectSecrets(project.model, home))
+  function hidden(): string[] {
+    const settings = JSON.stringify(project.model.services)
+    const fromShell = Object.values(terms.env ?? process.env).filter(
+      value => value && !isAbsolute(value) && settings.includes(value),
+    )
+    const fromFiles = envFilesOf({ compose }, folder).flatMap(path => Object.values(readEnvFile(path)))
+    return [...secrets().map(({ secret }) => secret), ...fromShell, ...fromFiles].flatMap(value => value ?? [])
+  }
   try {
-    const members = await Promise.all(project.containers.map(container => containerMember(project, container)))
+    const members = await Promise.all(project.containers.map(container => containerMember(project, container, hidden)))
     return {
       title: basename(home),
-      selection: { kind: 'compose', compose: placed(path => relative(folder, path)), model: project.model },
+      selection: { kind: 'compose', compose, model: project.model },
       members: members.map(member => ({ ...member, recipe: recipeOf(project.model, member.image) })),
-      secrets: () => findProjectSecrets(project.model, home),
+      secrets,
       files: () => projectFiles(project.model, home),
       close: project.close,
     }

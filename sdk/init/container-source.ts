@@ -2,6 +2,7 @@
 // ports. A *member* is a container that `init` examines to see whether it is a node.
 import { randomBytes } from 'node:crypto'
 import type { AddressInfo } from 'node:net'
+import { Redactor } from '../../foundation/secrets/redaction.ts'
 import { EngineAgent } from '../../local/containers/agent.ts'
 import { listContainers, selectsContainer } from '../../local/containers/attached/find.ts'
 import { SHOWN_LINES } from '../../local/containers/compose/command.ts'
@@ -13,6 +14,7 @@ import { findUsedFiles, mountsOf } from '../../local/containers/used-files.ts'
 import { nodeNameFor } from '../../testnet/selected.ts'
 import { UsageError } from '../errors.ts'
 import { forwardOnce, probePorts } from './probe.ts'
+import { secretsInText } from './project-secrets.ts'
 import { type MemberEnding, type NodeSource, type OpenMember, parseLabels } from './source.ts'
 
 interface EngineAccess {
@@ -27,10 +29,11 @@ interface TrackedContainer extends Pick<OpenMember, 'service' | 'name' | 'image'
   readonly hasOwnNetwork: boolean
 }
 
-/** Returns the member for a container that the agent tracks by its `name`. */
+/** Returns the member for a container that the agent tracks by its `name`. Its last lines lack the `secrets`. */
 export async function containerMember(
   { engine, agent, labels }: EngineAccess,
   { service, name, image, id, hasOwnNetwork }: TrackedContainer,
+  secrets: () => readonly string[] = () => [],
 ): Promise<OpenMember> {
   const forward = forwardOnce(async port => {
     const server = await agent.forward(name, port, { host: '127.0.0.1', port: 0 })
@@ -46,7 +49,9 @@ export async function containerMember(
     const isDown = !State.Running || State.Restarting
     // Between two failures, the engine shows a service with a restart policy as running.
     if (!isDown && RestartCount === 0) return undefined
-    return { lines: await lastPrintedLines(engine, id, SHOWN_LINES), isError: !isDown || State.ExitCode !== 0 }
+    const lines = await lastPrintedLines(engine, id, SHOWN_LINES)
+    const redactor = new Redactor([...secrets(), ...secretsInText(lines.join('\n'), '')])
+    return { lines: lines.map(line => redactor.text(line)), isError: !isDown || State.ExitCode !== 0 }
   }
   const mounts = await mountsOf(engine, id)
   return { service, name, image, mounts, probe, readEnding, usedFiles: () => findUsedFiles(engine, id, labels) }

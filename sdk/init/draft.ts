@@ -9,6 +9,7 @@ import { UsageError } from '../errors.ts'
 import { validSettings } from './calendar.ts'
 import type { BlockInterval, ChainFindings, StudiedNode } from './findings.ts'
 import { type Asker, consensusKinds, crashPromises, type InitAnswers } from './questions.ts'
+import type { SecretPlaces } from './secret-places.ts'
 import type { NodeSelection } from './source.ts'
 
 const NAMED_VALIDATOR = /valid|miner|sealer|signer|producer/i
@@ -45,6 +46,7 @@ interface DraftTerms {
   readonly selection: NodeSelection
   readonly answers: InitAnswers
   readonly ask: Asker
+  readonly places: SecretPlaces
 }
 
 const found = <Value>(value: Value, why: string): Noted<Value> => ({ value, note: `found: ${why}` })
@@ -186,7 +188,7 @@ async function settleCrashPromise(hasFinality: boolean, { name, answers, ask }: 
 /** Decides who pays for test transactions, and asks for a key if none is known. @throws UsageError */
 async function settlePayer(
   { api, payer: seen, payerWith }: ChainFindings,
-  { name, selection, answers, ask }: DraftTerms,
+  { name, selection, answers, ask, places }: DraftTerms,
 ) {
   const isCopy = selection.kind === 'compose'
   const { payers, paysFromAccounts } = describeApi(api?.standard)
@@ -195,13 +197,24 @@ async function settlePayer(
   if (payers && !paysFromAccounts) usual = { kind: 'node' }
   // Trellis sends nothing to nodes that already run unless it has accounts.
   const payer = isCopy || usual?.kind === 'accounts' ? usual : undefined
-  const text = `Which account of ${name} may pay for transactions? Give its private key or mnemonic, which goes into the file.`
+  const text = `Which account of ${name} may pay for transactions? Say where its private key or mnemonic is, as fromEnv:NAME or fromFile:PATH, or type it.`
   if (answers.accountKey !== undefined && !payerWith)
     throw new UsageError(`Trellis cannot sign the transactions of ${name} with a key`, 'leave out --account-key')
-  const secret = answers.accountKey ?? (payerWith && !payer ? await ask({ text, guess: '' }) : undefined)
-  if (!secret) return { payer, hasEmptyAccount: false }
-  const keyPayer = await payerWith?.(secret)
+  const question = { text, guess: '', problemWith: (answer: string) => whyUnreadable(answer, places) }
+  const answer = answers.accountKey ?? (payerWith && !payer ? await ask(question) : undefined)
+  if (!answer) return { payer, hasEmptyAccount: false }
+  const keyPayer = await payerWith?.(places.readAnswer(answer))
   return keyPayer?.kind === 'accounts'
     ? { payer: keyPayer, hasEmptyAccount: false }
     : { payer: undefined, hasEmptyAccount: true }
+}
+
+function whyUnreadable(answer: string, places: SecretPlaces): string | undefined {
+  try {
+    places.readAnswer(answer)
+    return undefined
+  } catch (error) {
+    if (error instanceof UsageError) return `answer again: ${error.message}`
+    throw error
+  }
 }

@@ -12,13 +12,15 @@ import { findChains, type ProbedMember } from './chains.ts'
 import type { ChainFindings, StudiedNode } from './findings.ts'
 import { describeFindings, describeSource } from './init.ts'
 import type { InitAnswers, InitQuestion } from './questions.ts'
+import { SecretPlaces } from './secret-places.ts'
 import type { NodeSelection } from './source.ts'
 
 const compose: NodeSelection = { kind: 'compose', compose: { files: ['compose.yaml'] } }
 const funded: Payer = {
   kind: 'accounts',
-  accounts: [{ address: '0xab', privateKey: '0x01' }],
-  origin: 'in .env',
+  accounts: [
+    { address: '0xab', privateKey: '0x01', hdPath: '', source: { secret: '01', origin: 'known', isPublic: true } },
+  ],
   balance: 5_000n,
 }
 
@@ -51,6 +53,7 @@ async function init(
   const { text, ...rest } = await describeFindings({ title: '2_My Net', selection }, members, findings, {
     answers,
     ask,
+    places: new SecretPlaces('.', {}),
   })
   const specs = parseResources(text, 'net.yaml', testnetKindIn('net.yaml')).map(({ value }) => (value as Testnet).spec)
   const lacked = rest.chains[0]!.checks.flatMap(({ name, state }) => (state === 'ok' ? [] : name))
@@ -110,8 +113,7 @@ describe('a chain whose headers are sealed', () => {
   }
 
   test('gets every check, and only its promise about crashes is a question', async () => {
-    const { spec, groups, roles, asked, lacked, text, keyOrigins } = await init(members, sealed)
-    expect(keyOrigins).toEqual(['in .env'])
+    const { spec, groups, roles, asked, lacked, text } = await init(members, sealed)
     expect([roles, lacked]).toEqual([['validator node-1,node-2', 'full node-3'], []])
     expect(spec.chain).toMatchObject({
       blockInterval: '2s',
@@ -121,7 +123,10 @@ describe('a chain whose headers are sealed', () => {
       keyFiles: { 'node-1': '/data/1/key', 'node-2': '/data/2/key' },
       dataPaths: { 'node-1': ['/data/1'], 'node-2': ['/data/2'] },
     })
-    expect(groups[1]!.client).toMatchObject({ dataPaths: ['/data/3'], exec: { accounts: funded.accounts } })
+    expect(groups[1]!.client).toMatchObject({
+      dataPaths: ['/data/3'],
+      exec: { accounts: [{ address: '0xab', privateKey: '0x01' }] },
+    })
     expect(spec.load?.rate).toBe(5)
     expect(asked.map(({ guess }) => guess)).toEqual(['finalized'])
     expect(text).toMatch(/finality: instant # found.*\n.*\n.*survivesCrash: finalized # guessed/)
@@ -340,7 +345,7 @@ test('shows the last lines of nodes that have all ended with code 0', async () =
   const source = { title: 'net', selection: compose, members, close: async () => {} }
   const progress = { update() {} } as never
   const terms = { waitMs: 0, progress, signal: new AbortController().signal, answers: {}, ask: async () => undefined }
-  const error = await describeSource(source, terms).catch(thrown => thrown)
+  const error = await describeSource(source, { ...terms, places: new SecretPlaces('.', {}) }).catch(thrown => thrown)
   expect(error.message).toContain('v1, v2 ended with code 0')
   expect(JSON.stringify(error)).toContain('invalid configuration')
 })

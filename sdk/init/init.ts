@@ -12,6 +12,7 @@ import { draftChain } from './draft.ts'
 import type { ChainFindings } from './findings.ts'
 import { failureRows, plannedCheckRows } from './planned-checks.ts'
 import type { Asker, InitAnswers } from './questions.ts'
+import type { SecretPlaces } from './secret-places.ts'
 import type { NodeSource } from './source.ts'
 import { studyChain } from './study.ts'
 import { FILL_IN, testnetText } from './testnet-text.ts'
@@ -22,6 +23,7 @@ const MAX_NAME_CHARS = 30
 interface Answering {
   readonly answers: InitAnswers
   readonly ask: Asker
+  readonly places: SecretPlaces
 }
 
 export interface DescribedSource {
@@ -29,8 +31,6 @@ export interface DescribedSource {
   readonly text: string
   /** Whether the file works without further edits. */
   readonly isComplete: boolean
-  /** Says where each private key in the text comes from, worded to follow "the key is". */
-  readonly keyOrigins: readonly string[]
   /** The largest chain comes first. */
   readonly chains: readonly {
     readonly name: string
@@ -82,26 +82,25 @@ function endedNodesError(ended: readonly ProbedMember[], how: string): LocalErro
   )
 }
 
-/** Returns the file for findings that were already collected. Its only I/O is the questions. @throws UsageError */
+/** Returns the file for findings that were already collected. It asks the open questions, and looks where its secrets lie. @throws UsageError */
 export async function describeFindings(
-  { title, selection }: Pick<NodeSource, 'title' | 'selection'>,
+  { title, selection, files }: Pick<NodeSource, 'title' | 'selection' | 'files'>,
   members: readonly ProbedMember[],
   findings: readonly ChainFindings[],
-  { answers, ask }: Answering,
+  { answers, ask, places }: Answering,
 ): Promise<DescribedSource> {
   const names = new Set<string>()
   const drafts = await Array.fromAsync(findings, (chain, index) => {
     const wanted = findings.length > 1 ? chain.nodes[0].service.replace(/[\W_]*\d+$/, '') : title
     const name = nodeNameFor(wanted.replace(/^[^a-z]*/i, '').slice(0, MAX_NAME_CHARS) || 'testnet', names)
     names.add(name)
-    return draftChain(chain, { name, selection, answers: index === 0 ? answers : {}, ask })
+    return draftChain(chain, { name, selection, answers: index === 0 ? answers : {}, ask, places })
   })
-  const text = testnetText(drafts, selection, members)
+  const text = testnetText(drafts, selection, members, (secret, name) => places.referenceTo(secret, name, files?.()))
   const chains = drafts.map((draft, index) => ({
     name: draft.name,
     nodeCount: draft.nodes.length,
     checks: [...(index === 0 ? failureRows(members) : []), ...plannedCheckRows(draft, selection)],
   }))
-  const keyOrigins = drafts.flatMap(({ payer }) => (payer?.kind === 'accounts' ? payer.origin : []))
-  return { text, isComplete: !text.includes(FILL_IN), keyOrigins, chains }
+  return { text, isComplete: !text.includes(FILL_IN), chains }
 }

@@ -12,6 +12,7 @@ const SYSTEM_PATH = /^\/($|(dev|etc|proc|run|sys|usr|var)(\/|$))/
 export interface ProjectFile {
   /** The path is relative to the folder of the Compose file. */
   readonly path: string
+  readonly absolute: string
   readonly text: string
 }
 
@@ -28,8 +29,8 @@ export function* projectFiles({ services }: ComposeModel, home: string): Generat
     const stats = statsOf(path)
     if (stats?.isDirectory()) for (const entry of entriesOf(path)) if (queue.size < MAX_ENTRIES) queue.add(entry)
     if (stats?.isFile() && stats.size <= MAX_FILE_BYTES) {
-      const text = unlessDenied(() => readFileSync(path, 'latin1')) ?? ''
-      yield { path: relative(home, path), text }
+      const text = unlessDenied(() => new TextDecoder().decode(readFileSync(path))) ?? ''
+      yield { path: relative(home, path), absolute: path, text }
     }
   }
 }

@@ -30,3 +30,15 @@ test('finds keys and mnemonics in what a project uses, and takes no hash for a k
     { secret: key(3), origin: 'in image/deep/faucet.key' },
   ])
 })
+
+test.each([
+  ['before a comment', `MNEMONIC=${DEVELOPER_MNEMONIC} # the deployer\n`],
+  ['after a BOM', `\uFEFF${DEVELOPER_MNEMONIC}\r\n`],
+  ['indented', `words: |\n  ${DEVELOPER_MNEMONIC}\n`],
+])('finds a mnemonic %s', (_, text) => {
+  using home = mkdtempDisposableSync(join(tmpdir(), 'trellis-secrets-'))
+  writeFileSync(join(home.path, 'words'), text)
+  expect(findProjectSecrets({ name: 'mine', services: {} }, home.path)).toEqual([
+    { secret: DEVELOPER_MNEMONIC, origin: 'in words' },
+  ])
+})

@@ -11,10 +11,12 @@ const MAX_SECRETS = 128
 /** Hashes look like keys, so a key counts only if its line or the name of its file says what it is. */
 const NAMES_KEY = /key|secret|priv|\bpk\b|_pk/i
 const KEY = /(?<![0-9a-f])[0-9a-f]{64}(?![0-9a-f])/gi
-const MNEMONIC = /(?<=^|["'=:] *)[a-z]{3,8}(?: [a-z]{3,8}){11}(?:(?: [a-z]{3,8}){12})?(?= *(?:["']|$))/gm
+/** A mnemonic has 12, 15, 18, 21 or 24 words. It is a whole line or value, which a comment may follow. */
+const MNEMONIC =
+  /(?<=(?:^|["'`=:])[ \t]{0,64})[a-z]{3,8}(?: [a-z]{3,8}){11}(?:(?: [a-z]{3,8}){3}){0,4}(?=[ \t]*(?:["'`#]|$))/gm
 
 /** Returns the secrets in the text of a file with this name. */
-function secretsInText(text: string, name: string): string[] {
+export function secretsInText(text: string, name: string): string[] {
   const lines = text.split('\n').filter(line => NAMES_KEY.test(name) || NAMES_KEY.test(line))
   return [...lines.flatMap(line => line.match(KEY) ?? []), ...(text.match(MNEMONIC) ?? [])]
 }

@@ -1,5 +1,6 @@
 // Defines the sources in which `init` looks for nodes: a Compose project, running containers or pods, or URLs.
 import type { KnownSecret } from '../../clients/observer/study/api-study.ts'
+import { replaceKeysOfUrl } from '../../foundation/secrets/url-keys.ts'
 import type { ComposeModel } from '../../local/containers/compose/model.ts'
 import type { ContainerMount, UsedFiles } from '../../local/containers/used-files.ts'
 import { nodeNameFor } from '../../testnet/selected.ts'
@@ -60,6 +61,12 @@ export interface NodeSource {
   close(): Promise<void>
 }
 
+/** Returns whether a URL has a user, a query, or a part that may be the key of a provider. */
+export function hasCredentials(url: string): boolean {
+  const { username, password, search } = new URL(url)
+  return Boolean(username || password || search) || replaceKeysOfUrl(url, () => '') !== url
+}
+
 /**
  * Returns the source for nodes at these URLs. The nodes are named after their hosts if those are distinct names.
  * @throws UsageError
@@ -68,7 +75,8 @@ export function urlSource(urls: readonly string[]): NodeSource {
   const hosts = urls.map(url => URL.parse(url)?.hostname.split('.')[0] ?? '')
   if (hosts.includes(''))
     throw new UsageError('--from has a URL that is not valid', 'write it like http://127.0.0.1:8545')
-  const areNames = new Set(hosts).size === urls.length && hosts.every(host => /^[a-z]/.test(host))
+  const isName = (host: string): boolean => /^[a-z]/.test(host) && !hasCredentials(`https://${host}.example`)
+  const areNames = new Set(hosts).size === urls.length && hosts.every(isName)
   const members = urls.map((url, index) => {
     const name = nodeNameFor((areNames && hosts[index]) || `node${index}`)
     return { service: name, name, image: '', probe: async () => [await probeUrl(url)] }

@@ -5,7 +5,7 @@ import { loadCalendarStudy, loadStudy } from '../../clients/families/studies.ts'
 import type { ChainApi } from '../../clients/observer/chain-api.ts'
 import { configAt } from '../../clients/observer/listed/configs.ts'
 import { createReader } from '../../clients/observer/listed/identify.ts'
-import type { ApiStudy, KnownSecret } from '../../clients/observer/study/api-study.ts'
+import type { ApiStudy } from '../../clients/observer/study/api-study.ts'
 import { pause } from '../../foundation/async/pause.ts'
 import type { UsedFiles } from '../../local/containers/used-files.ts'
 import type { FoundChain, FoundNode } from './chains.ts'
@@ -93,7 +93,6 @@ async function readChain(
   const [first, ...others] = nodes
   const config = configOf(first)
   const blocks = await watchBlocks(await readerOf(first), Math.max(LEAST_BLOCKS, nodes.length + 2), terms)
-  const secrets: KnownSecret[] = [...(study?.publicSecrets ?? []), ...((study && source.secrets?.()) ?? [])]
   const calendarStudy = await loadCalendarStudy(standard)
   const calendarTerms = { startsAnew: source.selection.kind === 'compose', files: () => source.files?.() ?? [] }
   return {
@@ -102,7 +101,7 @@ async function readChain(
     signs: await study?.consensus?.(config, MAX_BLOCKS),
     // The file works without a calendar.
     periods: await calendarStudy?.(config, calendarTerms).catch(() => undefined),
-    payer: await study?.findPayer(config, secrets),
+    payer: await study?.findPayer(config, [...study.publicSecrets, ...(source.secrets?.() ?? [])]),
     payerWith: study && (secret => study.findPayer(config, [{ secret, origin: 'the one that you gave' }])),
   }
 }

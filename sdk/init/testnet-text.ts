@@ -2,14 +2,16 @@
 import { isDeepStrictEqual } from 'node:util'
 import { stringify } from 'yaml'
 import { API_VERSION } from '../../api/parsing/metadata.ts'
+import type { Reference } from '../../api/testnet/references.ts'
 import { describeApi } from '../../clients/families/specs.ts'
+import type { SecretAccount } from '../../clients/observer/study/api-study.ts'
 import { isOfCalendar } from './calendar.ts'
 import type { ProbedMember } from './chains.ts'
 import type { ChainDraft, Noted } from './draft.ts'
 import type { StudiedNode } from './findings.ts'
 import { type DraftGroup, groupNodes } from './groups.ts'
 import type { ProbedPort } from './probe.ts'
-import type { NodeSelection } from './source.ts'
+import { hasCredentials, type NodeSelection } from './source.ts'
 import { type ChainTies, findTies } from './ties.ts'
 
 /** Marks what the user must complete before the file works. */
@@ -36,6 +38,9 @@ const SKELETON = {
   },
 }
 
+/** Returns the reference that stands for a secret in the file. `name` suggests a variable for it. */
+type Refer = (secret: string, name: string) => Reference
+
 const inline = (value: unknown): string =>
   stringify(value, { collectionStyle: 'flow', lineWidth: 0, singleQuote: true }).trim()
 const line = (field: string, value: unknown, note?: string): string =>
@@ -49,6 +54,7 @@ export function testnetText(
   drafts: readonly ChainDraft[],
   selection: NodeSelection,
   members: readonly ProbedMember[],
+  refer: Refer,
 ): string {
   const isIn = ({ nodes }: ChainDraft, { name }: ProbedMember) => nodes.some(node => node.name === name)
   const jobs = members.filter(member => JOB.test(member.service) && !drafts.some(draft => isIn(draft, member)))
@@ -57,9 +63,8 @@ export function testnetText(
   const documents = drafts.map(draft => {
     const outside = members.filter(member => !isIn(draft, member))
     const chainJobs = draft === drafts[0] ? jobs : []
-    return testnetLines(draft, selection, groupNodes(draft, selection, outside), chainJobs, ties?.get(draft.name)).join(
-      '\n',
-    )
+    const groups = groupNodes(draft, selection, outside)
+    return testnetLines(draft, selection, groups, refer, chainJobs, ties?.get(draft.name)).join('\n')
   })
   const known = drafts[0]?.nodes[0].node?.probe
   const others = members.filter(member => !known || !drafts.some(draft => isIn(draft, member)))
@@ -86,10 +91,11 @@ function testnetLines(
   draft: ChainDraft,
   selection: NodeSelection,
   groups: readonly DraftGroup[],
+  refer: Refer,
   jobs: readonly ProbedMember[],
   ties?: ChainTies,
 ): string[] {
-  const readings = groups.map(group => execLines(draft, group, selection))
+  const readings = groups.map(group => execLines(draft, group, selection, refer))
   // With a YAML anchor, the user corrects the requests of all groups in one place.
   const isShared = groups.length > 1 && new Set(readings.map(String)).size === 1 && (readings[0]?.length ?? 0) > 1
   const groupLines = groups.flatMap((group, index) => {
@@ -100,7 +106,7 @@ function testnetLines(
     const fields = [
       line('role', role, draft.validators.note),
       ...(weight ? [line('weight', weight, 'found: the chain says so')] : []),
-      ...selectionLines(group, selection),
+      ...selectionLines(group, selection, (url, node) => refer(url, `${draft.name} ${node} url`)),
       ...block('client:', [
         ...(draft.api?.preset ? [line('preset', draft.api.preset)] : []),
         ...exec,
@@ -186,13 +192,13 @@ function commonDataPaths({ nodes }: DraftGroup): readonly string[] | undefined {
 }
 
 /** Returns the lines that select a group's nodes: by URL, by pod labels, or by containers. */
-function selectionLines(group: DraftGroup, { kind }: NodeSelection): string[] {
+function selectionLines(group: DraftGroup, { kind }: NodeSelection, refer: Refer): string[] {
   const { nodes, labels } = group
   const [{ port, node, needsCredentials }] = nodes
   if (kind === 'urls')
     return block(
       'nodes:',
-      nodes.map(({ name, url }) => `- ${inline({ name, url })}`),
+      nodes.map(({ name, url = '' }) => `- ${inline({ name, url: hasCredentials(url) ? refer(url, name) : url })}`),
     )
   const unknown = needsCredentials ? 'this port asks for credentials' : 'no port answers a standard API'
   const note = node ? `found: they answer as ${node.probe.title}` : `guessed: ${unknown}`
@@ -222,7 +228,7 @@ function selectionLines(group: DraftGroup, { kind }: NodeSelection): string[] {
 }
 
 /** Returns the lines below `client.exec`. */
-function execLines(draft: ChainDraft, { nodes: [first] }: DraftGroup, { kind }: NodeSelection): string[] {
+function execLines(draft: ChainDraft, { nodes: [first] }: DraftGroup, { kind }: NodeSelection, refer: Refer): string[] {
   const { api, payer } = draft
   const { needsCredentials, url = '', format } = first
   const hasOwnUrl = kind !== 'urls' && (needsCredentials || url.startsWith('https'))
@@ -239,8 +245,24 @@ function execLines(draft: ChainDraft, { nodes: [first] }: DraftGroup, { kind }: 
   const apiValue = ownUrl ? { standard, ...ownUrl } : standard
   const reading = apiValue ? [line('api', apiValue, marked)] : []
   if (payer?.kind !== 'accounts') return reading
-  const accounts = payer.accounts.map(account => `- ${inline(account)}`)
-  return [...reading, ...block(`accounts: # found: the chain has funded them; the key is ${payer.origin}`, accounts)]
+  const accounts = payer.accounts.map(account =>
+    accountLine(account, kind, secret => refer(secret, `${draft.name} payer`)),
+  )
+  return [...reading, ...block('accounts: # found: the chain has funded them', accounts)]
+}
+
+function accountLine(
+  { address, privateKey, hdPath, source }: SecretAccount,
+  kind: NodeSelection['kind'],
+  refer: (secret: string) => Reference,
+): string {
+  if (source.isPublic) return `- ${inline({ address, privateKey })} # the key is ${source.origin}`
+  const reference = { ...refer(source.secret), ...(source.secret.includes(' ') && { hdPath }) }
+  const note =
+    kind === 'pods'
+      ? `${FILL_IN} the key itself, which all who may read Testnets in the cluster can then see`
+      : `the key is ${source.origin}`
+  return `- ${inline({ address, privateKey: reference })} # ${note}`
 }
 
 /** Returns a mapping whose paths and fields the user replaces. */

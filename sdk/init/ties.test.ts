@@ -7,6 +7,7 @@ import { withComposeMembers } from '../../local/containers/compose/resolve.ts'
 import { testnetKindIn } from '../presets.ts'
 import { findChains, type ProbedMember } from './chains.ts'
 import { describeFindings } from './init.ts'
+import { SecretPlaces } from './secret-places.ts'
 
 const probe = apiProbes.find(({ standard }) => standard === 'ethereum')!
 const machine = { sourceAt: (path: string) => ({ path, kind: 'folder' as const }), sockets: [] }
@@ -22,7 +23,7 @@ async function initAndResolve(more: ComposeModel['services']) {
     return { service: name, name, image: network ?? name, ports }
   })
   const selection = { kind: 'compose', compose: { files: ['compose.yaml'] }, model } as const
-  const answering = { answers: {}, ask: async () => undefined }
+  const answering = { answers: {}, ask: async () => undefined, places: new SecretPlaces('.', {}) }
   const { text } = await describeFindings({ title: 'p', selection }, members, findChains(members), answering)
   const all = parseResources(text, 'net.yaml', testnetKindIn('net.yaml')).map(({ value }) => value as Testnet)
   return all.map(testnet => withComposeMembers(testnet, model, machine, all))

@@ -190,7 +190,7 @@ describe.skipIf(!(await hasClient('geth')))('one funded account on an EVM', { ti
 
   test('is found by `init`, whose file passes with a workload', async () => {
     const { stdout, stderr } = await cli.run('init', 'found', '--from', `http://${host}:8545`, '--consensus', 'bft')
-    expect(stdout, stderr).toContain('has a private key, which is a public one of geth')
+    expect(stdout, stderr).toContain('the key is a public one of geth')
     expect(stdout).toMatch(/blockInterval: \S+ # found/)
     expect(stdout).toMatch(/^state +● ok/m)
     const file = cli.file('found.yaml', cli.read('found/testnet.yaml').replace('name: attached', 'name: net'))

@@ -24,6 +24,16 @@ export interface KnownSecret {
   readonly secret: string
   /** This says where the secret was found. It completes "the key is", as in `in config/genesis.json`. */
   readonly origin: string
+  /** Everybody knows it, so it may stand in a Testnet. */
+  readonly isPublic?: true
+}
+
+/** An account with the secret that has its key. `hdPath` is the path of the key if the secret is a mnemonic. */
+export interface SecretAccount {
+  readonly address: string
+  readonly privateKey: string
+  readonly hdPath: string
+  readonly source: KnownSecret
 }
 
 /**
@@ -34,8 +44,7 @@ export type Payer =
   | { readonly kind: 'node' | 'free' }
   | {
       readonly kind: 'accounts'
-      readonly accounts: readonly { readonly address: string; readonly privateKey: string }[]
-      readonly origin: string
+      readonly accounts: readonly SecretAccount[]
       /** The balance of the first account, in the chain's smallest unit. */
       readonly balance: bigint
     }
