@@ -11,6 +11,8 @@ export interface NodeProcess {
   readonly pid: number
   /** The folder in /proc that shows the node's network. */
   readonly procFolder: string
+  /** A command that runs the words after it in the node's network. Absent where this process is in that network. */
+  readonly enter?: readonly string[] | undefined
   /** A kill or a pause reaches these and their descendants. Absent where this process is one of them. */
   readonly roots?: readonly number[]
   /** Aborts when the node has ended. Absent where this process ends with it. */

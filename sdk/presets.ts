@@ -14,6 +14,7 @@ import { isPresetFile, type PresetFile, presetFiles } from '../api/testnet/proto
 import type { Testnet } from '../api/testnet/testnet.ts'
 import { packageFolder } from '../foundation/package-folder.ts'
 import { required } from '../foundation/required.ts'
+import { checkFilters } from '../testnet/network/filter-ports.ts'
 import { withContractFiles } from './contract-files.ts'
 import { readInput } from './input-file.ts'
 import { resolveReferences } from './references.ts'
@@ -44,6 +45,10 @@ const commandFields = new Set([
 /** Returns the `Kind` that parses the Testnets of this file. It reads their references, presets and contracts. */
 export const testnetKindIn = (file: string): Kind<Testnet> => ({
   ...testnetKind,
+  check: testnet => {
+    const violations = testnetKind.check?.(testnet) ?? []
+    return violations.length > 0 ? violations : checkFilters(testnet)
+  },
   resolve: written => {
     const folder = dirname(file)
     // References come first, so that a preset of somebody else cannot have any.

@@ -60,6 +60,8 @@ export const shortName = z
   .regex(/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/, 'expected lowercase letters, digits and dashes')
 const inBraces = (names: readonly string[]): string => names.map(name => `\`{${name}}\``).join(', ')
 
+const methods = z.array(z.string().min(1).max(128)).max(128).optional()
+
 const PORT_TEXT = /^\d{1,5}\/(tcp|udp)$/
 const port = z.union([z.int(), z.string().max(9).regex(PORT_TEXT)], {
   error: 'expected a port such as 8545 or 9000/udp',
@@ -122,13 +124,13 @@ export const execSettings = z.strictObject({
     .describe(
       'The URLs that applications use, by name. They may contain `{host}` and `{port.NAME}`. An empty text removes an endpoint. Prometheus scrapes `metrics`. With `api: ethereum`, Trellis also looks there for a full mempool that the answers hide. Default: those of the preset, or `rpc` at the port `api`, and one for each further TCP port in `ports` that neither peers nor `listens` name (docs/guides/applications.md).',
     ),
-  closedMethods: z
-    .array(z.string().min(1).max(128))
-    .max(128)
-    .optional()
-    .describe(
-      "On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. A URL that names such a method is refused too. With this field, those ports accept only JSON-RPC bodies. They accept TLS only if the preset sets it up. The program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter.",
-    ),
+  closedMethods: methods.describe(
+    'The JSON-RPC methods that applications may not call at the endpoints `rpc` and `websocket`, besides those that the preset closes (docs/guides/applications.md). A name that ends with `*` is a prefix. A URL that names such a method is refused too. The program must listen at `{host}` and `{port.NAME}`, and may use TLS only if the preset sets it up.',
+  ),
+  closedInPods: methods.describe('On Kubernetes: further methods that other pods may not call.'),
+  openMethods: methods.describe(
+    "The methods that applications may call although the preset, or a prefix in this file, closes them. `['*']` opens all that the preset closes.",
+  ),
   accounts: z
     .array(
       z.strictObject({

@@ -9,6 +9,8 @@ import { valueAt } from '../parsing/explain.ts'
 import { documentHeader, objectName } from '../parsing/metadata.ts'
 import type { Kind, Resolution } from '../parsing/parse.ts'
 import { isPresetFile } from '../testnet/protocols.ts'
+import { execSettings } from './exec.ts'
+import { addMethodLists, type MethodLists } from './methods.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -240,19 +242,33 @@ function overrideWith(below: Fields, above: Fields): Fields {
 }
 
 /**
- * Merges the settings of a client over those of its preset. `args`, `settingsFiles` and `exec.keep` are appended
- * instead of replaced. Otherwise a testnet that keeps a log would drop the signing state that its preset keeps.
+ * Merges the settings of a client over those of its preset. `args`, `settingsFiles`, `exec.keep` and the lists of
+ * methods are appended instead of replaced. Otherwise a testnet that keeps a log would drop the signing state that its
+ * preset keeps, and one that closes a method would open all others.
  */
 export function overrideClient(below: Fields, above: Fields): Fields {
   const [args, settingsFiles, keep] = [['args'], ['settingsFiles'], ['exec', 'keep']].map(path => {
     const lists = [below, above].map(layer => valueAt(layer, path))
     return lists.every(Array.isArray) ? lists.flat() : undefined
   })
+  const methods = methodListsOf(below, above)
   return override(below, above, {
     ...(args && { args }),
     ...(settingsFiles && { settingsFiles }),
-    ...(keep && { exec: { keep } }),
+    ...(isFields(below.exec) && isFields(above.exec) && { exec: { ...(keep && { keep }), ...methods } }),
   })
+}
+
+const methodListsSchema = execSettings.pick({ closedMethods: true, closedInPods: true, openMethods: true }).strip()
+
+/** Returns the lists of methods of both layers together. An invalid list stays as it is, for the schema to report. */
+function methodListsOf(below: Fields, above: Fields): MethodLists {
+  // An empty field is `null`, which would remove the preset's list.
+  const written = ({ exec }: Fields) => Object.entries(isFields(exec) ? exec : {}).filter(([, value]) => value !== null)
+  const [lower, upper] = [below, above].map(
+    layer => methodListsSchema.safeParse(Object.fromEntries(written(layer))).data,
+  )
+  return lower && upper ? addMethodLists(lower, upper) : {}
 }
 
 /** Returns the merged `chain` of a preset's layers, with the default of its `protocol`. */

@@ -165,14 +165,18 @@ const clientSchema = z.strictObject({
   metricsUrl: z.string().optional(),
   /** The ports that only some programs have, each with the parameter that such a program reports. */
   portConditions: z.record(z.string(), z.string()).optional(),
-  /** In a pod, callers of these ports cannot use the closed methods. The files in `tls` are below `dataDir`. */
+  /** Applications that call these ports cannot use the closed methods. The files in `tls` are below `dataDir`. */
   filter: z
     .strictObject({
       ports: z.array(z.string()),
       closedMethods: z.array(z.string()),
+      closedInPods: z.array(z.string()).optional(),
+      openMethods: z.array(z.string()).optional(),
       tls: z.strictObject({ certificate: z.string(), key: z.string() }).optional(),
     })
     .optional(),
+  /** On one machine: the ports at which the filter listens, by the name of the client's port behind each. */
+  filterPorts: z.record(z.string(), port).optional(),
   /** `index` is the position of this node among the nodes that send the load. */
   load: loadSchema.extend({ index: z.int().min(0) }).optional(),
   /** The password of btcd's API. */

@@ -2,6 +2,7 @@
 
 import { apiSettingsOf } from '../../api/client/client-api.ts'
 import { commandIn, type ExecSettings, parsePort, sendsTransactions } from '../../api/client/exec.ts'
+import { addMethodLists } from '../../api/client/methods.ts'
 import { describedChanges } from '../../api/experiment/validator-changes.ts'
 import { milliseconds } from '../../api/values/units.ts'
 import { regtestCoins } from '../bitcoin/preset/btcd.ts'
@@ -33,7 +34,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     text => text ?? [],
   )
   const peerPorts = peerTexts.flatMap(portsIn).filter(name => name !== 'p2p')
-  const { accounts, closedMethods, endpoints: fileEndpoints = {} } = exec
+  const { accounts, endpoints: fileEndpoints = {} } = exec
   // The processes of a node control each other through these ports, as through an engine port or that of a signer.
   const innerPorts = exec.processes?.flatMap(({ listens, connects }) => [listens ?? [], connects ?? []].flat()) ?? []
   // Each port of the file gets an endpoint for applications, unless it has one of these other uses.
@@ -71,7 +72,7 @@ export function withExec(base: Client, exec: ExecSettings | undefined): Client {
     udp,
     peerPorts,
     endpoints: Object.fromEntries(Object.entries(endpoints).filter(([, url]) => url !== '')),
-    ...(closedMethods && { closedMethods }),
+    ...addMethodLists(base, exec),
     ...(accounts && { accounts: async () => accounts }),
     healMs: (cutMs, network) => base.healMs(cutMs, network) + startMs,
   }

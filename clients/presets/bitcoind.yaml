@@ -40,12 +40,14 @@ spec:
       api: { standard: bitcoin, url: 'http://trellis:{password}@{host}:{port.api}', startingBlocks: true }
       # The reward goes to an output that names the miner and the time.
       produce: { rpc: generatetodescriptor, params: [1, 'raw(6a28{mark})'] }
-      # These stop a node, change its peers, its clock or its choice of blocks, or use its files.
-      closedMethods: [stop, logging, setmocktime, mockscheduler, echoipc,
+      # These write or read files.
+      closedMethods: [dumptxoutset, loadtxoutset, savemempool, importmempool, exportasmap,
+        dumpwallet, backupwallet, importwallet, restorewallet, exportwatchonlywallet]
+      # These stop a node, or change its peers, its clock or its choice of blocks.
+      closedInPods: [stop, logging, setmocktime, mockscheduler, echoipc,
         addnode, disconnectnode, addconnection, addpeeraddress, sendmsgtopeer, setban, clearbanned, setnetworkactive,
         'generate*', submitblock, submitheader, prioritisetransaction,
-        invalidateblock, reconsiderblock, preciousblock, pruneblockchain,
-        dumptxoutset, loadtxoutset, savemempool, importmempool, dumpwallet, backupwallet, importwallet, restorewallet]
+        invalidateblock, reconsiderblock, preciousblock, pruneblockchain]
   variations:
     size: true
     weights: true

@@ -2,6 +2,7 @@
 // behaves. Presets are pure, and clients/sidecar/ runs the client.
 
 import type { ApplicationAccount, ChainParameters, Endpoints } from '../../api/access.ts'
+import type { MethodLists } from '../../api/client/methods.ts'
 import type { ChangeSenders } from '../../api/experiment/validator-changes.ts'
 import type { Variations } from '../../api/experiment/variations.ts'
 import type { ChainPromises } from '../../api/testnet/promises.ts'
@@ -117,7 +118,7 @@ export interface Launch {
 }
 
 /** Describes a client. `Port` has the names of its ports besides `p2p` and `api`. */
-export interface Client<Port extends string = never> {
+export interface Client<Port extends string = never> extends MethodLists {
   readonly name: ClientName | 'exec'
   /** The reader of its API, unless the file says how it is read. */
   readonly api?: keyof typeof apiSpecs
@@ -160,10 +161,6 @@ export interface Client<Port extends string = never> {
   readonly endpoints: Endpoints
   /** The ports that only some programs have, each with the parameter that the nodes of such a program report. */
   readonly portConditions?: Readonly<Record<string, string>>
-  /**
-   * The JSON-RPC methods that other pods may not call at `rpc` and `websocket`: names, or prefixes that end with `*`.
-   */
-  readonly closedMethods?: readonly string[]
   /** The id of its chain, unless a node reports the parameter `chainId`. Default: the name of the testnet. */
   readonly chainId?: string
   /** Returns the accounts that its genesis funds for applications. `parameters` is empty while no node answers. */

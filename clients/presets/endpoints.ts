@@ -15,6 +15,11 @@ export const apiPassword = (testnetSeed: string): string => bytesToHex(sha256(ut
 export const portsIn = (template: string): string[] =>
   placeholdersIn(template).flatMap(name => /^port\.(.+)/.exec(name)?.[1] ?? [])
 
+/** Returns the names of the ports to which `closedMethods` apply. */
+export const rpcPortsOf = ({ endpoints: { rpc = '', websocket = '' } }: Pick<Client, 'endpoints'>): string[] => [
+  ...new Set([rpc, websocket].flatMap(portsIn)),
+]
+
 /** Returns whether an endpoint to which `closedMethods` apply uses TLS. */
 export const hasTlsRpc = ({ endpoints: { rpc, websocket } }: Pick<Client, 'endpoints'>): boolean =>
   [rpc, websocket].some((url = '') => /^(https|wss):/.test(url))

@@ -28,6 +28,8 @@ spec:
         '--rpc-bind-ip={host}', '--rpc-bind-port={port.api}', --confirm-external-bind, --rpc-ssl=disabled, --disable-rpc-ban,
         --no-zmq, --no-igd, --disable-dns-checkpoints, --check-updates=disabled]
       ports: { p2p: 18080, api: 18081 }
+      # This downloads a release to a path of the caller's choice.
+      closedMethods: [update]
       api:
         url: http://{host}:{port.api}/json_rpc
         notReady: status = 'BUSY'

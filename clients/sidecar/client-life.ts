@@ -271,6 +271,10 @@ export class ClientLife {
     void hold.then(() => this.#setPhaseUntilNewBlock('catch-up'))
     log.info('client started', launchFields({ ...config, dataDir: this.#client.home }))
     void forwardLoopback(config, this.#parts.node, signal)
+    if (config.client.filterPorts)
+      import('./network/open-filters.ts')
+        .then(({ openFilters }) => openFilters(config, this.#parts.node, signal))
+        .catch((error: Error) => this.#parts.onEnd({ wasRunning: false, reason: error.message }))
     const { trusted } = this.#stateSync ?? {}
     const start = {
       kind: 'start',

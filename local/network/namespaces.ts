@@ -14,6 +14,7 @@ import { required } from '../../foundation/required.ts'
 import { ipcChannel } from '../../foundation/rpc/channels.ts'
 import { connectRpc, type RemoteCalls } from '../../foundation/rpc/connection.ts'
 import { toolPath } from '../../runtime/network/kernel.ts'
+import { applicationPorts } from '../../testnet/network/filter-ports.ts'
 import { nodeEnvironment } from '../../testnet/program.ts'
 import { LocalError } from '../errors.ts'
 import { hasSidecar, networkProgram, sidecarEnvironment } from '../start/program.ts'
@@ -122,7 +123,11 @@ export class Namespaces {
   ) {
     const { host: innerHost, udpPorts } = required(inside, 'the namespace of the node at', host)
     const forward = (port: number) => (socket: SendHandle) => this.call('forward', { host: innerHost, port }, socket)
-    const tcp = [...Object.values(own), ...Object.values(client), ...(hasSidecar ? [] : [http, admin])]
+    const tcp = [
+      ...Object.values(own),
+      ...Object.values(applicationPorts(client)),
+      ...(hasSidecar ? [] : [http, admin]),
+    ]
     for (const port of new Set(tcp.flatMap(port => port ?? []))) await pass(listening(host, port), forward(port))
     for (const port of udpPorts) await pass(createSocket('udp4').bind(port, host), forward(port))
   }

@@ -26,6 +26,7 @@ import { clientPorts } from '../../testnet/configs/sidecar-config.ts'
 import { namesImages, usesEngine } from '../../testnet/containers/images.ts'
 import { expand } from '../../testnet/expand.ts'
 import { lacksOf } from '../../testnet/experiments/abilities.ts'
+import { withFilterPorts } from '../../testnet/network/filter-ports.ts'
 import { relayPorts } from '../../testnet/network/used-relays.ts'
 import { withUsedTestnets } from '../../testnet/network/used-testnets.ts'
 import { SERVICE_PROGRAM } from '../../testnet/program.ts'
@@ -43,7 +44,7 @@ import { nodeConfigText } from '../state/node-config.ts'
 import { assertNotForeign, claimFolder, discardUnused, keepFromNowOn } from '../state/own-folder.ts'
 import { identityOf } from '../state/process-identity.ts'
 import { hasAttachedNodes, type NodeAddress, type TestnetRecord, writeRecord } from '../state/record.ts'
-import { addressLock, makeRoot, nodeConfigFile, testnetFolder } from '../state/state-folder.ts'
+import { addressLock, makeRoot, nodeConfigFile, nodeDataFolder, testnetFolder } from '../state/state-folder.ts'
 import { findTestnet, type LocalTestnet, listTestnets } from '../state/testnets.ts'
 import { endOrphans } from '../stop/orphans.ts'
 import { leaveStopped } from '../stop/stop-testnet.ts'
@@ -135,7 +136,7 @@ export async function provision(
       const names = processesIn(expanded).map(node => node.name)
       const portsOf = attaching
         ? (name: string) => selectedPorts(expanded.nodes.find(node => node.name === name))
-        : clientPorts(expanded, direct)
+        : withFilterPorts(expanded, clientPorts(expanded, direct))
       const addresses = await planAddresses(used[0] ? [...names, RELAYS] : names, folder, usedHosts(root, name), {
         portsOf: name => (name === RELAYS ? relayPorts(used) : portsOf(name)),
       })

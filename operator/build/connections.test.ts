@@ -75,7 +75,11 @@ test.each<[string, BuildInput, RegExp]>([
   ['discovery without agents', inputOf('geth-discovery', false), /group boot needs UDP.*no net agents/],
   ['the kernel without agents', inputOf({ ...cometbft, chaos: { kernel: true } }, false), /chaos\.kernel is true, but/],
   ['UDP with permanent delays', inputOf({ ...exec(udp), ...slow }), /needs UDP.*remove `network.regions`/],
-  ['UDP with closed methods', inputOf(exec({ ...udp, closedMethods: ['a'] })), /needs UDP.*closedMethods: \[\]/],
+  [
+    'UDP with closed methods',
+    inputOf(exec({ ...udp, closedMethods: ['a'] })),
+    /needs UDP.*remove your `closedMethods`/,
+  ],
   ['closed methods behind TLS', inputOf(exec({ ...tls, closedMethods: ['a'] })), /closedMethods cannot filter.*TLS/],
   ['UDP after a start with relays', { ...inputOf(exec(udp)), direct: false }, /was started with them.*create it again/],
   [

@@ -2,13 +2,13 @@
 // sidecars. Pure.
 
 import { apiSettingsOf } from '../../api/client/client-api.ts'
+import { closedToPods } from '../../api/client/methods.ts'
 import type { RuleViolation } from '../../api/parsing/errors.ts'
 import { runsClients } from '../../api/testnet/testnet.ts'
-import { clients } from '../../clients/families/presets.ts'
 import { describeApi } from '../../clients/families/specs.ts'
-import { hasTlsRpc } from '../../clients/presets/endpoints.ts'
 import { clientOf } from '../../testnet/expand.ts'
 import { keepsApiOnLoopback, whyDirect } from '../../testnet/network/direct.ts'
+import { checkFilters } from '../../testnet/network/filter-ports.ts'
 import type { ConfigMap } from '../runtime/resource.ts'
 import type { BuildInput } from './input.ts'
 
@@ -56,11 +56,11 @@ function relayReasonOf({ spec, expanded }: Input): RelayReason | undefined {
         reason: `the peers of group ${group.name} must wait for its starting blocks`,
         fix: 'run it on one Linux machine',
       }
-    if (found.client.closedMethods?.length && !keepsApiOnLoopback(found))
+    if (closedToPods(found.client).length > 0 && !keepsApiOnLoopback(found))
       return {
         path,
         reason: `other pods could call the closed methods of group ${group.name} at the address of its pod`,
-        fix: 'set `client.exec.closedMethods: []`',
+        fix: "remove your `closedMethods`, and open the preset's with `client.exec.openMethods: ['*']`",
       }
   }
   return undefined
@@ -69,15 +69,8 @@ function relayReasonOf({ spec, expanded }: Input): RelayReason | undefined {
 /** Returns the violations if the spec cannot work with the kind of connections that the testnet has. */
 export function checkConnections(input: Input & Pick<BuildInput, 'direct'>): RuleViolation[] {
   const { spec, direct } = input
-  for (const [index, group] of spec.groups.entries()) {
-    const { client } = clientOf({ spec }, group) ?? {}
-    // The filter of closed methods has the server's key only if the preset itself sets up TLS.
-    const hasKey = client && client.name !== 'exec' && hasTlsRpc(clients[client.name])
-    if (!client?.closedMethods?.length || !hasTlsRpc(client) || hasKey) continue
-    const path = ['spec', 'groups', index, 'client', 'exec', 'closedMethods']
-    const fix = 'serve it without TLS, or open all methods with `client.exec.closedMethods: []`'
-    return [{ path, message: 'cannot filter an API that uses TLS', fix }]
-  }
+  const unfiltered = checkFilters({ spec }, closedToPods)
+  if (unfiltered.length > 0) return unfiltered
   const relays = relayReasonOf(input)
   const need = whyDirect({ spec })
   const again = 'delete the Testnet and create it again'

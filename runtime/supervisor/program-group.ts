@@ -106,6 +106,10 @@ export class ProgramGroup implements NodeLife, NodeProcess {
     return `/proc/${this.#place.enter ? required(this.#leader, 'the leader of the programs').pid : 'self'}`
   }
 
+  get enter(): readonly string[] | undefined {
+    return this.#place.enter
+  }
+
   get roots(): number[] {
     return (this.#traced ? [this.#leader] : [...this.#children]).flatMap(child => child?.pid ?? [])
   }

@@ -1076,11 +1076,23 @@ export interface TestnetDocument {
                 [k: string]: string
               }
               /**
-               * On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. A URL that names such a method is refused too. With this field, those ports accept only JSON-RPC bodies. They accept TLS only if the preset sets it up. The program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter. At most 128 items.
+               * The JSON-RPC methods that applications may not call at the endpoints `rpc` and `websocket`, besides those that the preset closes (docs/guides/applications.md). A name that ends with `*` is a prefix. A URL that names such a method is refused too. The program must listen at `{host}` and `{port.NAME}`, and may use TLS only if the preset sets it up. At most 128 items.
                *
                * @maxItems 128
                */
               closedMethods?: string[]
+              /**
+               * On Kubernetes: further methods that other pods may not call. At most 128 items.
+               *
+               * @maxItems 128
+               */
+              closedInPods?: string[]
+              /**
+               * The methods that applications may call although the preset, or a prefix in this file, closes them. `['*']` opens all that the preset closes. At most 128 items.
+               *
+               * @maxItems 128
+               */
+              openMethods?: string[]
               /**
                * The accounts that your genesis funds, for `trellis env` and the library. Only the first group that lists any counts. Trellis spends from them only if the file has `spec.load`. With `api: ethereum`, the richest one then moves at most a quarter of its balance to the workload's own accounts. What is left stays there for later runs. The keys of those accounts are public, except with nodes that already run, where they derive from the first key of this list. With `api: cometbft` on a chain of the Cosmos SDK, the listed accounts send transfers to each other. Default: the preset's. At most 64 items.
                *

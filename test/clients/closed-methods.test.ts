@@ -22,7 +22,7 @@ import { expand } from '../../testnet/expand.ts'
 import { clientYaml, hasClient, settingsOf } from './testnet.ts'
 
 const patiently = { interval: 500, timeout: 120_000 }
-const CLOSED = 'is closed to other pods'
+const CLOSED = 'is closed to applications'
 const AUTH = 'trellis:a-password'
 /** No testnet of another test has this address. */
 const host = '127.0.0.44'

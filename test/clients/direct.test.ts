@@ -7,6 +7,7 @@ import { describe, expect, onTestFinished, test } from 'vitest'
 import type { PeerStatus } from '../../api/observing/observation.ts'
 import { builtProgram } from '../../foundation/programs/cache-folder.ts'
 import { readRecord } from '../../local/state/record.ts'
+import { applicationPorts } from '../../testnet/network/filter-ports.ts'
 import { type CommandLine, commandLine } from '../local/command-line.ts'
 import { getJson, patiently, sidecarUrl } from './application.ts'
 import { expectVerdict, experimentFile } from './experiment.ts'
@@ -59,7 +60,9 @@ describe.skipIf(!canRun)('for an ordinary user', () => {
     const peers = async (): Promise<string> => {
       const body = '{"jsonrpc":"2.0","id":1,"method":"admin_peers"}'
       const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body }
-      return await (await fetch(`http://${first!.address.host}:${first!.address.client!.api}`, request)).text()
+      return await (
+        await fetch(`http://${first!.address.host}:${applicationPorts(first!.address.client).api}`, request)
+      ).text()
     }
     await expect.poll(peers, patiently).toContain(`"remoteAddress":"${second!.inside!.host}:`)
   })

@@ -4,13 +4,14 @@
 import { exceptPanic } from '../../api/client/alarm.ts'
 import { apiSettingsOf, mapApiFiles, requestVariables } from '../../api/client/client-api.ts'
 import { type ExecSettings, timeoutsOf, walletRequestsOf } from '../../api/client/exec.ts'
+import { closedToPods } from '../../api/client/methods.ts'
 import { fill, placeholdersIn, setupPlaceholders } from '../../api/client/placeholders.ts'
 import type { ClientConfig, SetupSteps } from '../../api/configs/sidecar-config.ts'
 import { changeSettingsOf } from '../../api/experiment/validator-changes.ts'
 import { mergeLayers } from '../../api/testnet/config-layers.ts'
 import { describeApi } from '../../clients/families/specs.ts'
 import type { Client, ClientNode, Fields, Launch } from '../../clients/presets/client.ts'
-import { endpointPorts, hasTlsRpc, metricsEndpoint, portsIn } from '../../clients/presets/endpoints.ts'
+import { endpointPorts, hasTlsRpc, metricsEndpoint, rpcPortsOf } from '../../clients/presets/endpoints.ts'
 import { CHAIN_FILE } from '../../clients/presets/exec.ts'
 import { renderFile, renderFiles } from '../../clients/presets/files.ts'
 import { required } from '../../foundation/required.ts'
@@ -78,7 +79,8 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
   const speaks = api ? mapApiFiles(apiSettingsOf(api), fileAt) : client.api && { standard: client.api }
   // The filter is an HTTP proxy before the client's RPC ports, which refuses the closed methods. It would break a
   // client's own TLS, so such a client gets no filter if no method is closed.
-  const closedMethods = client.closedMethods?.length === 0 && hasTlsRpc(client) ? undefined : client.closedMethods
+  const { closedMethods, closedInPods, openMethods } = client
+  const hasFilter = (closedMethods ?? closedInPods) && (closedToPods(client).length > 0 || !hasTlsRpc(client))
   const namesChainFile = launch.genesis === CHAIN_FILE || placeholdersIn(settings).includes('genesis')
   const presetChanges = Object.fromEntries((launch.setup?.changes ?? []).map(path => [path, launch.files[path]]))
   const metrics = metricsEndpoint(client)
@@ -121,10 +123,12 @@ export function clientConfig(placed: PlacedClient, parts: TestnetParts): Omit<Cl
     endpointPorts: Object.keys(endpointPorts(client)),
     ...(metrics && { metricsUrl: `http://${host}:${(ports as Record<string, number>)[metrics.port]}${metrics.path}` }),
     ...(client.portConditions && { portConditions: client.portConditions }),
-    ...(closedMethods && {
+    ...(hasFilter && {
       filter: {
-        ports: [client.endpoints.rpc, client.endpoints.websocket].flatMap(url => portsIn(url ?? '')),
-        closedMethods: [...closedMethods],
+        ports: rpcPortsOf(client),
+        closedMethods: [...(closedMethods ?? [])],
+        ...(closedInPods && { closedInPods: [...closedInPods] }),
+        ...(openMethods && { openMethods: [...openMethods] }),
         ...(launch.tls && { tls: launch.tls }),
       },
     }),

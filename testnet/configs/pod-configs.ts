@@ -5,6 +5,7 @@ import { DATA_DIR, POD_PORTS } from '../../api/cluster/pod-layout.ts'
 import { MAX_SHORT_LIST } from '../../api/observing/compact.ts'
 import { MAX_RUN_NODES } from '../../chaos/model/testnet-facts.ts'
 import { keepsApiOnLoopback } from '../network/direct.ts'
+import { withFilterPorts } from '../network/filter-ports.ts'
 import { processesIn } from '../services.ts'
 import { type ExpandedTestnet, requiredClient } from '../spec.ts'
 import { type PodConfig, plannedConfigs } from './process-configs.ts'
@@ -27,10 +28,17 @@ export function containerConfigs(
     expanded,
     adminToken,
     direct = false,
-  }: { readonly expanded: ExpandedTestnet; readonly adminToken: string; readonly direct?: boolean | undefined },
+    isOnOneMachine,
+  }: {
+    readonly expanded: ExpandedTestnet
+    readonly adminToken: string
+    readonly direct?: boolean | undefined
+    readonly isOnOneMachine?: boolean
+  },
   hostOf: (node: string) => string,
 ): PodConfig[] {
-  const portsOf = direct ? clientPorts(expanded, direct) : podClientPorts(expanded)
+  const usualPorts = direct ? clientPorts(expanded, direct) : podClientPorts(expanded)
+  const portsOf = isOnOneMachine ? withFilterPorts(expanded, usualPorts) : usualPorts
   const ownHosts = new Map(
     (direct ? expanded.nodes : []).map(node => {
       const { name } = node

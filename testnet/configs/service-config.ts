@@ -7,6 +7,7 @@ import { isVariableName, requestPortOf, serviceCommand } from '../../api/testnet
 import { APPLICATION_ACCOUNTS } from '../../api/testnet/testnet.ts'
 import { apiPassword } from '../../clients/presets/endpoints.ts'
 import { required } from '../../foundation/required.ts'
+import { applicationPorts } from '../network/filter-ports.ts'
 import { usedEndpoints, usedPorts, usedProcesses } from '../services.ts'
 import type { ExpandedTestnet, ServiceSpec } from '../spec.ts'
 import { addressIn, type SidecarPlaces } from './sidecar-config.ts'
@@ -93,7 +94,7 @@ function linksOf(
   const own = addressIn(places, service.name)
   const links = usedPorts(testnet, service).map(({ node, port: name, relay }) => {
     const { host, http, client } = addressIn(places, node.name)
-    const to = { host, port: client?.[name] ?? http }
+    const to = { host, port: applicationPorts(client)[name] ?? http }
     return { name, node: node.name, to, port: direct ? to.port : required(own.client?.[relay], 'the relay', relay) }
   })
   return {

@@ -10,6 +10,7 @@ import type { ClientPorts } from '../../clients/presets/client.ts'
 import { apiPassword } from '../../clients/presets/endpoints.ts'
 import { required } from '../../foundation/required.ts'
 import { getsMemberAddresses } from '../network/direct.ts'
+import { filterPortsIn } from '../network/filter-ports.ts'
 import { discoveryAddress, seedNodesOf } from '../network/seeds.ts'
 import { usedPorts } from '../services.ts'
 import { type ExpandedTestnet, type NodeSpec, type ProcessSpec, requiredClient } from '../spec.ts'
@@ -227,6 +228,7 @@ export function plannedSidecars(expanded: ExpandedTestnet, places: SidecarPlaces
     const { client, settings } = requiredClient(node)
     const { host, p2p, http, admin, clientHost = host, outerHost, peerHost, client: ports = {} } = addressOf(name)
     const address = commonAddress(name)
+    const filterPorts = filterPortsIn(ports)
     const announced = (): string => {
       const { host, port } = required(address, 'the address of node', name)
       return `${peerHost ?? host}:${port}`
@@ -265,6 +267,7 @@ export function plannedSidecars(expanded: ExpandedTestnet, places: SidecarPlaces
         ...(expanded.blockIntervalFrom === 'measurement' && { isIntervalMeasured: true }),
         ...(node.sync && firstHeight && { stateSync: { firstHeight, isLate: late.has(name) } }),
         ...(direct && { direct, dials: [] }),
+        ...(Object.keys(filterPorts).length > 0 && { filterPorts }),
         ...(node.load && { load: { ...node.load, index: senders.indexOf(node) } }),
       },
       launch: {

@@ -14,6 +14,7 @@ import { chainIdOf } from '../configs/genesis.ts'
 import { clientOf } from '../expand.ts'
 import { derive } from '../identity.ts'
 import { processGroupsOf } from '../services.ts'
+import { applicationPorts } from './filter-ports.ts'
 
 /** Where the ports of a node are reached. */
 export interface NodePorts {
@@ -62,7 +63,9 @@ export function nodeEndpoints(
   const values = {
     host,
     password: apiPassword(seedOf(testnet)),
-    ...Object.fromEntries(Object.entries(client).map(([name, port]) => [`port.${name}`, String(port)])),
+    ...Object.fromEntries(
+      Object.entries(applicationPorts(client)).map(([name, port]) => [`port.${name}`, String(port)]),
+    ),
   }
   const isOpen = (port: string): boolean =>
     port in client && hasPort(program, port, node.parameters) && !node.closedPorts?.includes(port)

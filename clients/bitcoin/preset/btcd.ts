@@ -32,11 +32,21 @@ function backoff(ms: number): number {
   return wait
 }
 
-/**
- * These methods are closed to applications, because they stop a node, change its peers, its clock or its choice of
- * blocks, or use its files.
- */
+/** These methods write or read files. btcd itself has none of them, but programs that are derived from it may. */
 const closedMethods = [
+  'dumptxoutset',
+  'loadtxoutset',
+  'savemempool',
+  'importmempool',
+  'exportasmap',
+  'dumpwallet',
+  'backupwallet',
+  'importwallet',
+  'restorewallet',
+  'exportwatchonlywallet',
+]
+/** These methods stop a node, or change its peers, its clock or its choice of blocks. */
+const closedInPods = [
   'stop',
   'debuglevel',
   'logging',
@@ -61,14 +71,6 @@ const closedMethods = [
   'reconsiderblock',
   'preciousblock',
   'pruneblockchain',
-  'dumptxoutset',
-  'loadtxoutset',
-  'savemempool',
-  'importmempool',
-  'dumpwallet',
-  'backupwallet',
-  'importwallet',
-  'restorewallet',
 ]
 const tls = { certificate: 'rpc.cert', key: 'rpc.key' }
 
@@ -94,6 +96,7 @@ export const btcd: GoPreset = {
     websocket: 'wss://trellis:{password}@{host}:{port.api}/ws',
   },
   closedMethods,
+  closedInPods,
   chainId: 'simnet',
   accounts: async () => (await import('./blocks.ts')).fundedAccounts('simnet'),
   // Bitcoin's nodes have no identities: the sidecars know which connection leads where.

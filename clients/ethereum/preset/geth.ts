@@ -22,6 +22,53 @@ const storeWith = (option: string, value: string, ...more: string[]) => ({
 
 const VERSION = 'v1.17.11'
 
+/**
+ * These only read the chain. Many others of `debug` write profiles and traces to a path of the caller's choice, and
+ * `traceBlockFromFile` reads any file. Source: eth/api_debug.go, eth/tracers/api.go and internal/ of geth.
+ */
+const readingDebugMethods = [
+  'traceTransaction',
+  'traceCall*',
+  'traceBlock',
+  'traceBlockBy*',
+  'traceBadBlock',
+  'intermediateRoots',
+  // `traceChain` is a subscription.
+  'subscribe',
+  'unsubscribe',
+  'getRaw*',
+  'getBadBlocks',
+  'getModifiedAccountsBy*',
+  'getAccessibleState',
+  'getTrieFlushInterval',
+  'accountRange',
+  'storageRangeAt',
+  'dumpBlock',
+  'printBlock',
+  'preimage',
+  'executionWitness*',
+  'dbGet',
+  'dbAncient',
+  'dbAncients',
+  'chaindbProperty',
+  'memStats',
+  'gcStats',
+  'stacks',
+].map(name => `debug_${name}`)
+
+/** The rest of `admin` exports and imports files, or opens further ports. */
+const peerMethods = [
+  'nodeInfo',
+  'datadir',
+  'peers',
+  'subscribe',
+  'unsubscribe',
+  'addPeer',
+  'removePeer',
+  'addTrustedPeer',
+  'removeTrustedPeer',
+].map(name => `admin_${name}`)
+
 export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
   name: 'geth',
   program: 'geth',
@@ -45,9 +92,11 @@ export const geth: GoPreset<'websocket' | 'engine' | 'metrics'> = {
     websocket: 'ws://{host}:{port.websocket}',
     metrics: 'http://{host}:{port.metrics}/debug/metrics/prometheus',
   },
-  // These methods are closed to applications. The consensus node needs `testing`, which can also commit blocks, and
-  // `debug` to trace a refused block. The others are served only if the file's arguments ask for them.
-  closedMethods: ['testing_*', 'admin_*', 'debug_*', 'miner_*', 'engine_*', 'personal_*'],
+  // The consensus node needs `testing`, which can also commit blocks, and `debug` to trace a refused block. The other
+  // namespaces are served only if the file's arguments ask for them.
+  closedMethods: ['debug_*', 'admin_*', 'testing_*'],
+  openMethods: [...readingDebugMethods, ...peerMethods],
+  closedInPods: [...peerMethods, 'miner_*', 'engine_*', 'personal_*'],
   takesPeerHost: true,
   chainId: String(CHAIN_ID),
   accounts: async () => developerAccounts(),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { screenCalls } from './closed-methods.ts'
 
-const screen = (text: string) => screenCalls(text, ['stop', 'admin_*'])
+const screen = (text: string) => screenCalls(text, { closedMethods: ['stop', 'admin_*'] })
 
 test.each([
   ['a call', '{"jsonrpc":"2.0","id":1,"method":"eth_chainId","params":[]}'],

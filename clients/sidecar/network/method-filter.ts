@@ -1,26 +1,64 @@
-// A proxy in front of a client's JSON-RPC port that refuses administrative methods, over HTTP and WebSocket. No client
+// A proxy in front of a client's JSON-RPC port that refuses the closed methods, over HTTP and WebSocket. No client
 // can be relied on to do that itself. geth serves `testing`, which its node needs, only on the port of applications,
 // and btcd lets even its limited user invalidate blocks.
 import { readFileSync } from 'node:fs'
 import * as http from 'node:http'
 import * as https from 'node:https'
+import { join } from 'node:path'
 import type { Duplex } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { WebSocket, WebSocketServer } from 'ws'
-import { screenCalls, screenUrl } from './closed-methods.ts'
+import { closedToPods, type MethodLists } from '../../../api/client/methods.ts'
+import type { SidecarConfig } from '../../../api/configs/sidecar-config.ts'
+import { required } from '../../../foundation/required.ts'
+import { isBinaryBody, screenCalls, screenUrl } from './closed-methods.ts'
 
-/** A transaction with six blobs has 1.6 MB in hex, and geth takes 5 MiB. */
-const MAX_REQUEST_BYTES = 8 * 1_024 * 1_024
+/** geth takes 5 MiB, and Bitcoin Core this much. */
+const MAX_REQUEST_BYTES = 32 * 1_024 * 1_024
 /** This limits one message to a caller, and everything that a caller has not read yet. */
 const MAX_BUFFERED_BYTES = 64 * 1_024 * 1_024
 const MAX_CONNECTIONS = 1_024
+/** geth keeps an idle connection this long. With Node's five seconds, callers would often meet one that just closes. */
+const KEEP_ALIVE_MS = 120_000
 
-export interface FilteredPort {
+export interface FilteredPort extends MethodLists {
   readonly host: string
   readonly port: number
-  readonly closedMethods: readonly string[]
+  /**
+   * A filter in a pod drops the header `host`, because geth refuses names that it does not know, such as those of
+   * a Service. On one machine `host` and `origin` stay, because by them a client keeps out the pages in a browser.
+   */
+  readonly isInPod?: boolean
   /** These are the client's files if it serves TLS. Callers see the same certificate. */
   readonly tls?: { readonly certificate: string; readonly key: string } | undefined
+}
+
+/** Returns what the filter before this port of the client needs to know. */
+export function filteredPort(
+  { client, dataDir }: Pick<SidecarConfig, 'client' | 'dataDir'>,
+  name: string,
+): FilteredPort {
+  const { ports: _, tls: files, ...lists } = required(client.filter, 'the filter of port', name)
+  const isInPod = client.filterPorts === undefined
+  return {
+    host: client.host,
+    port: required(client.ports[name], 'the port', name),
+    closedMethods: isInPod ? closedToPods(lists) : lists.closedMethods,
+    openMethods: lists.openMethods,
+    isInPod,
+    tls: files && { certificate: join(dataDir, files.certificate), key: join(dataDir, files.key) },
+  }
+}
+
+/** Each connection of a caller has one to the client, which may tie a login to it. */
+const agents = new WeakMap<Duplex, http.Agent>()
+
+function agentOf(caller: Duplex, hasTls: boolean): http.Agent {
+  return agents.getOrInsertComputed(caller, () => {
+    const agent = new (hasTls ? https : http).Agent({ keepAlive: true })
+    caller.once('close', () => agent.destroy())
+    return agent
+  })
 }
 
 /** Returns a server that does not listen yet. @throws the system's error for the files of TLS */
@@ -30,6 +68,7 @@ export function createMethodFilter(client: FilteredPort): http.Server {
     ? https.createServer({ cert: readFileSync(tls.certificate), key: readFileSync(tls.key) })
     : http.createServer()
   server.maxConnections = MAX_CONNECTIONS
+  server.keepAliveTimeout = KEEP_ALIVE_MS
   server.on(
     'request',
     (request, response) => void forwardRequest(client, request, response).catch(() => response.destroy()),
@@ -38,7 +77,7 @@ export function createMethodFilter(client: FilteredPort): http.Server {
   server.on('upgrade', (request, socket, head) => {
     socket.on('error', () => {})
     const { url = '' } = request
-    if (url.startsWith('/') && !url.includes('#') && !screenUrl(url, client.closedMethods))
+    if (url.startsWith('/') && !url.includes('#') && !screenUrl(url, client))
       forwardSocket(client, sockets, request, socket, head)
     else socket.destroy()
   })
@@ -46,7 +85,7 @@ export function createMethodFilter(client: FilteredPort): http.Server {
 }
 
 async function forwardRequest(
-  { host, port, closedMethods, tls }: FilteredPort,
+  { host, port, tls, isInPod, ...lists }: FilteredPort,
   request: http.IncomingMessage,
   response: http.ServerResponse,
 ): Promise<void> {
@@ -59,48 +98,45 @@ async function forwardRequest(
     if (bytes <= MAX_REQUEST_BYTES) chunks.push(chunk)
   }
   if (bytes > MAX_REQUEST_BYTES) return answer(413, 'text/plain', `a request may have ${MAX_REQUEST_BYTES} bytes\n`)
-  const closedUrl = screenUrl(request.url ?? '', closedMethods)
+  const closedUrl = screenUrl(request.url ?? '', lists)
   if (closedUrl) return answer(403, 'application/json', closedUrl)
   // Any body is screened, whatever the HTTP method, because geth also executes the body of a GET.
-  const { allowed, refusal } = bytes === 0 ? { allowed: '' } : screenCalls(String(Buffer.concat(chunks)), closedMethods)
+  const body = Buffer.concat(chunks)
+  const isOpaque = bytes === 0 || (isBinaryBody(body) && request.headers['content-encoding'] === undefined)
+  const { allowed = body, refusal } = isOpaque ? {} : screenCalls(String(body), lists)
   if (refusal !== undefined) return answer(200, 'application/json', refusal)
-  // The header `host` is dropped, because geth refuses names that it does not know, such as those of a Service and an
-  // Ingress.
-  const { host: _, connection, upgrade, expect, 'transfer-encoding': __, ...passed } = request.headers
-  const headers = { ...passed, 'content-length': Buffer.byteLength(allowed) }
+  const { host: named, connection, upgrade, expect, 'transfer-encoding': __, ...passed } = request.headers
+  const headers = { ...passed, ...(!isInPod && named && { host: named }), 'content-length': Buffer.byteLength(allowed) }
   const options = {
     host,
     port,
     method: request.method,
     path: request.url,
     headers,
-    agent: false,
+    agent: agentOf(request.socket, tls !== undefined),
     rejectUnauthorized: false,
   }
   const inner = (tls ? https : http).request(options, reply => {
     const { connection: _, 'transfer-encoding': __, ...kept } = reply.headers
     pipeline(reply, response.writeHead(reply.statusCode ?? 502, kept)).catch(() => {})
   })
-  inner.on('error', error =>
-    response.headersSent
-      ? response.destroy()
-      : answer(502, 'text/plain', `the client does not answer: ${error.message}\n`),
-  )
-  response.on('close', () => inner.destroy())
+  // The caller sees a client that is down as it would without the filter.
+  inner.on('error', () => response.destroy())
+  response.on('close', () => response.writableFinished || inner.destroy())
   inner.end(allowed)
 }
 
 /** Forwards a WebSocket. It accepts the caller only when the client has accepted the caller's credentials. */
 function forwardSocket(
-  { host, port, closedMethods, tls }: FilteredPort,
+  { host, port, tls, isInPod, ...lists }: FilteredPort,
   sockets: WebSocketServer,
   request: http.IncomingMessage,
   socket: Duplex,
   head: Buffer,
 ): void {
-  const { authorization } = request.headers
+  const passed = isInPod ? ['authorization'] : ['authorization', 'host', 'origin']
   const inner = new WebSocket(`${tls ? 'wss' : 'ws'}://${host}:${port}${request.url}`, {
-    headers: authorization ? { authorization } : {},
+    headers: Object.fromEntries(Object.entries(request.headers).filter(([name]) => passed.includes(name))),
     rejectUnauthorized: false,
     perMessageDeflate: false,
     maxPayload: MAX_BUFFERED_BYTES,
@@ -118,7 +154,7 @@ function forwardSocket(
       inner.on('close', () => outer.close())
       inner.on('message', data => send(outer, String(data)))
       outer.on('message', data => {
-        const { allowed, refusal } = screenCalls(String(data), closedMethods)
+        const { allowed, refusal } = screenCalls(String(data), lists)
         if (refusal === undefined) send(inner, allowed)
         else send(outer, refusal)
       })

@@ -5,8 +5,8 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { connect, createServer, type Server } from 'node:net'
 import { networkInterfaces } from 'node:os'
-import { join } from 'node:path'
 import type { ChainParameters } from '../../../api/access.ts'
+import { closedToPods } from '../../../api/client/methods.ts'
 import { SUPERVISOR_PORT } from '../../../api/cluster/pod-supervisor.ts'
 import type { ClientConfig, SidecarConfig } from '../../../api/configs/sidecar-config.ts'
 import { pause } from '../../../foundation/async/pause.ts'
@@ -78,7 +78,7 @@ export function listenersOf(
 ): SocketEntry[] {
   const isOfClient = ({ localHost, localPort }: Listener): boolean =>
     client.direct
-      ? ![listen.http, listen.admin, SUPERVISOR_PORT].includes(localPort)
+      ? ![listen.http, listen.admin, SUPERVISOR_PORT, ...Object.values(client.filterPorts ?? {})].includes(localPort)
       : Object.values(client.ports).includes(localPort) && [client.host, '127.0.0.1', '0.0.0.0'].includes(localHost)
   return readSockets(node, 'tcp').filter(socket => socket.state === 'listening' && isOfClient(socket))
 }
@@ -120,12 +120,12 @@ export class EndpointPorts {
    * @throws Error when closed methods cannot be kept from other pods
    */
   async watch(hasAnswered: () => boolean, signal: AbortSignal): Promise<void> {
-    const { host, ports } = this.#config.client
+    const { host, ports, filterPorts } = this.#config.client
     while (!hasAnswered() && !signal.aborted) await pause(SOON_MS / 2, signal)
     this.#waitsUntil = Date.now() + (this.#hasPorts ? OPEN_WITHIN_MS : RUNS_AFTER_MS)
     while (this.closed.length > 0 && !signal.aborted) {
       for (const name of this.closed) {
-        if (!(await isListening(host, required(ports[name], 'the port', name)))) continue
+        if (!(await isListening(host, filterPorts?.[name] ?? required(ports[name], 'the port', name)))) continue
         await this.#share(name, signal)
         this.#closed.delete(name)
       }
@@ -138,31 +138,30 @@ export class EndpointPorts {
     const { client, listen } = this.#config
     if (listen.host !== '0.0.0.0' || (client.host !== '127.0.0.1' && !client.inPod)) return
     const port = required(client.ports[name], 'the port', name)
-    const filter = client.filter?.ports.includes(name) ? client.filter : undefined
+    // In a container on one machine, the filter has its own ports.
+    const filter = !client.filterPorts && client.filter?.ports.includes(name) ? client.filter : undefined
     const addresses = Object.values(networkInterfaces()).flatMap((all = []) => all.filter(({ internal }) => !internal))
     for (const { address } of client.host === '127.0.0.1' ? addresses : [{ address: '127.0.0.1' }]) {
-      const server = await this.#createProxy(port, filter)
+      const server = await this.#createProxy(name, port, filter !== undefined)
       server.on('error', () => {}).listen({ host: address, port, signal })
       // Listening fails where the client itself listens on all addresses.
       await once(server, 'listening').catch((error: NodeJS.ErrnoException) => {
-        if (error.code !== 'EADDRINUSE' || !filter?.closedMethods.length) return
+        if (error.code !== 'EADDRINUSE' || closedToPods(filter ?? {}).length === 0) return
         throw new Error(
-          `listens on all addresses at its port \`${name}\`, where other pods could call its closed methods; make it listen on {host}, or set \`client.exec.closedMethods: []\``,
+          `listens on all addresses at its port \`${name}\`, where other pods could call its closed methods; make it listen on {host}, or open them all with \`client.exec.openMethods: ['*']\``,
         )
       })
     }
   }
 
-  /** Returns a server that forwards to the client's port. With a `filter`, it refuses the closed JSON-RPC methods. */
-  async #createProxy(port: number, filter: ClientConfig['filter']): Promise<Server> {
-    const { client, dataDir } = this.#config
-    if (!filter) {
-      const server = createServer()
-      forwardConnections(server, { host: client.host, port })
-      return server
+  /** Returns a server that forwards to the client's port, and may refuse the closed methods. */
+  async #createProxy(name: string, port: number, isFiltered: boolean): Promise<Server> {
+    if (isFiltered) {
+      const { createMethodFilter, filteredPort } = await import('./method-filter.ts')
+      return createMethodFilter(filteredPort(this.#config, name))
     }
-    const { closedMethods, tls: files } = filter
-    const tls = files && { certificate: join(dataDir, files.certificate), key: join(dataDir, files.key) }
-    return (await import('./method-filter.ts')).createMethodFilter({ host: client.host, port, closedMethods, tls })
+    const server = createServer()
+    forwardConnections(server, { host: this.#config.client.host, port })
+    return server
   }
 }

@@ -26,6 +26,7 @@ import { containerConfigs } from '../../../testnet/configs/pod-configs.ts'
 import { groupImage, processImages } from '../../../testnet/containers/images.ts'
 import { expand } from '../../../testnet/expand.ts'
 import { peerPortsOf } from '../../../testnet/network/direct.ts'
+import { applicationPorts } from '../../../testnet/network/filter-ports.ts'
 import { processGroupsOf } from '../../../testnet/services.ts'
 import { relayedTestnet } from '../../other-testnets/plan.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
@@ -127,7 +128,7 @@ export class ImageSite implements NodeSite {
       if (failure || signal.aborted) return
       try {
         mkdirSync(nodeDataFolder(folder, node.name), { recursive: true, mode: 0o700 })
-        await this.#session.forward(node, { ...POD_PORTS, client: this.#configOf(node.name).client?.ports })
+        await this.#forwardPorts(node)
         await this.#handleOf(node.name)
           .open(await this.#createNode(node))
           .catch(engineFailure(`start ${node.name}`))
@@ -139,6 +140,13 @@ export class ImageSite implements NodeSite {
     if (failure) throw failure
     await this.#session.returnAddedFiles()
     if (record.regionLinks) await this.#session.agent.linkRegions(record)
+  }
+
+  /** Forwards the node's ports from this machine. A port with a filter leads only to that. */
+  #forwardPorts(node: NodeRecord): Promise<void> {
+    const { ports, filterPorts } = this.#configOf(node.name).client ?? {}
+    const address = { ...node.address, client: applicationPorts(node.address.client) }
+    return this.#session.forward({ ...node, address }, { ...POD_PORTS, client: { ...ports, ...filterPorts } })
   }
 
   #handleOf(node: string): ContainerHandle {
@@ -160,6 +168,7 @@ export class ImageSite implements NodeSite {
       expanded: expand(relayedTestnet({ ...this.#options.record, testnet })),
       adminToken: this.#adminToken,
       direct,
+      isOnOneMachine: true,
     }
     return new Map(
       containerConfigs(input, node => this.#hostOf(node)).map(each => [each.name, launchedLayer({ ...each })]),
@@ -205,9 +214,9 @@ export class ImageSite implements NodeSite {
     const image = (await ensureImage(this.#session.engine, Image)).Config
     const configs = build ? this.#configsOf(withBuild(this.#testnet, build)) : this.#configs
     const config = required(configs.get(node.name), 'the configuration of node', node.name)
-    // The filter of API methods is off, because the client's ports are forwarded only to this machine's loopback.
+    // Without ports of its own, a filter would close what is closed only in a cluster.
     const own = config.client && {
-      client: { ...config.client, filter: undefined },
+      client: { ...config.client, filter: config.client.filterPorts && config.client.filter },
       ...(!('clientDir' in config) && { dataPaths: dataPathsOf(place, ownImage) }),
     }
     const content = nodeConfigText({ ...config, ...own })

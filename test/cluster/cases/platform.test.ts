@@ -133,7 +133,7 @@ describe.skipIf(notOurMachines)('on a platform', () => {
     const volumes = [{ name: 'application', configMap: { name: 'application' } }]
     const { answers, ...sent } = JSON.parse(await runJob(testnet, container, { volumes }))
     expect(sent).toEqual({ status: 'success', isSameChain: true })
-    expect(Object.values(answers)).toEqual(Array(10).fill(expect.stringContaining('is closed to other pods')))
+    expect(Object.values(answers)).toEqual(Array(10).fill(expect.stringContaining('is closed to applications')))
 
     const service = await get(resources.services, { namespace: space.name, name: 'geth-miner' })
     expect(service?.spec?.ports?.map(({ port }) => port)).toEqual([8545, 8546])

@@ -1573,7 +1573,23 @@ spec:
                                   type: string
                                   maxLength: 512
                               closedMethods:
-                                description: "On Kubernetes: the JSON-RPC methods that other pods may not call at the endpoints `rpc` and `websocket`. A name that ends with `*` is a prefix. A URL that names such a method is refused too. With this field, those ports accept only JSON-RPC bodies. They accept TLS only if the preset sets it up. The program must listen on `{host}`. Default: the preset's (docs/guides/kubernetes/platform.md), or no filter. At most 128 items."
+                                description: The JSON-RPC methods that applications may not call at the endpoints `rpc` and `websocket`, besides those that the preset closes (docs/guides/applications.md). A name that ends with `*` is a prefix. A URL that names such a method is refused too. The program must listen at `{host}` and `{port.NAME}`, and may use TLS only if the preset sets it up. At most 128 items.
+                                maxItems: 128
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 128
+                              closedInPods:
+                                description: "On Kubernetes: further methods that other pods may not call. At most 128 items."
+                                maxItems: 128
+                                type: array
+                                items:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 128
+                              openMethods:
+                                description: The methods that applications may call although the preset, or a prefix in this file, closes them. `['*']` opens all that the preset closes. At most 128 items.
                                 maxItems: 128
                                 type: array
                                 items:
