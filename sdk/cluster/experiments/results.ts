@@ -124,7 +124,9 @@ export async function readRecording(
   if (!('none' in found)) {
     const recording = withStatus(found, finished, progress)
     if (found.soak)
-      progress.line(`${cluster.suggest`chaos report ${finished.status?.record ?? finished.metadata.name}`} fetches the folders of its rounds`)
+      progress.line(
+        `${cluster.suggest`chaos report ${finished.status?.record ?? finished.metadata.name}`} fetches the folders of its rounds`,
+      )
     return finished.status?.record
       ? recording
       : { ...recording, logs: () => podLogsOfRun(cluster, finished, found.record) }
