@@ -14,10 +14,13 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, dirname, join, parse, resolve } from 'node:path'
+import { readAt, sizeOf } from '../local/state/log-file.ts'
 import { draftOf } from '../local/state/temporary.ts'
 import { UsageError } from './errors.ts'
 import { type OutputKind, outputKinds, recognizeOutput } from './output-kinds.ts'
 import { appendToStream, isStream, packedFor, statIfPossible, writePieces } from './output-stream.ts'
+
+const PIECE_BYTES = 4 * 1_024 ** 2
 
 export interface Output {
   /** Messages call the output by this name, such as `--report`. */
@@ -85,6 +88,14 @@ export function replaceFile(file: string, pieces: Iterable<string | Uint8Array>)
     if (!['EBUSY', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
     writeFileSync(file, readFileSync(draft.path))
   }
+}
+
+/** Appends a file of any size to a stream. @throws UsageError */
+export function copyToStream(file: string, stream: string): void {
+  function* pieces(): Generator<Uint8Array> {
+    for (let from = 0; from < sizeOf(file); from += PIECE_BYTES) yield readAt(file, from, PIECE_BYTES)
+  }
+  attempt(stream, () => appendToStream(stream, pieces()))
 }
 
 /** Creates the missing folders above a file. @throws UsageError */

@@ -4,8 +4,8 @@
 
 import { createHash } from 'node:crypto'
 import { createReadStream, createWriteStream } from 'node:fs'
-import { readdir, writeFile } from 'node:fs/promises'
-import { join, relative } from 'node:path'
+import { readdir, readlink, realpath, symlink, writeFile } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { constants, createGzip } from 'node:zlib'
 import { entries } from 'tar'
@@ -15,7 +15,7 @@ import { NewerFormatError } from '../../foundation/stored-format.ts'
 import { fromSystemError, LocalError } from '../errors.ts'
 import { packFiles } from '../pack-files.ts'
 import { savedFormat } from './format.ts'
-import { manifestSchema, type SavedFile } from './manifest.ts'
+import { manifestSchema, type SavedFile, type SaveManifest } from './manifest.ts'
 
 const MANIFEST = 'manifest.json'
 const MAX_MANIFEST_BYTES = 16 * 2 ** 20
@@ -26,10 +26,9 @@ const MAX_ENTRIES = 1_000_000
 export const stagedData = (staging: string, node: string, other?: string): string =>
   join(staging, other ? `others/${other}` : 'nodes', node)
 
-/** Returns the size of the files in a folder, and a SHA-256 hash of their names and contents. */
-export async function measureFolder(folder: string): Promise<{ bytes: number; checksum: string }> {
-  const found = await readdir(folder, { recursive: true, withFileTypes: true })
-  const files = found.flatMap(entry => (entry.isFile() ? relative(folder, join(entry.parentPath, entry.name)) : []))
+/** Returns the size of the files in a folder, a SHA-256 hash of their names and contents, and its symbolic links. */
+export async function measureFolder(folder: string): Promise<Omit<SaveManifest['nodes'][number], 'name'>> {
+  const { files, links } = await listFolder(folder)
   const hash = createHash('sha256')
   let bytes = 0
   for (const file of files.sort()) {
@@ -39,7 +38,33 @@ export async function measureFolder(folder: string): Promise<{ bytes: number; ch
     }
     hash.update(`\0${file}\0${bytes}\0`)
   }
-  return { bytes, checksum: hash.digest('hex') }
+  return { bytes, checksum: hash.digest('hex'), ...(links.length > 0 && { links: Object.fromEntries(links) }) }
+}
+
+/** Returns the paths of the files in a folder, and those of its symbolic links with their targets. It follows no link. */
+async function listFolder(folder: string): Promise<{ files: string[]; links: [string, string][] }> {
+  const files: string[] = []
+  const links: [string, string][] = []
+  const folders = ['']
+  for (const below of folders)
+    for (const entry of await readdir(join(folder, below), { withFileTypes: true })) {
+      const path = join(below, entry.name)
+      if (entry.isDirectory()) folders.push(path)
+      else if (entry.isFile()) files.push(path)
+      else if (entry.isSymbolicLink()) links.push([path, await readlink(join(folder, path))])
+    }
+  return { files, links }
+}
+
+/** Creates the symbolic links of a folder. @throws Error if one would lie behind another link, or outside the folder */
+async function createLinks(folder: string, links: Readonly<Record<string, string>>): Promise<void> {
+  const root = await realpath(folder)
+  for (const [path, target] of Object.entries(links)) {
+    const link = join(root, path)
+    if (!link.startsWith(`${root}/`) || (await realpath(dirname(link))) !== dirname(link))
+      throw new Error('a symbolic link lies outside the data of its node')
+    await symlink(target, link)
+  }
 }
 
 /** Writes a new file that only this user can read, because the data contain keys. */
@@ -90,9 +115,10 @@ export async function unpackArchive({ path, manifest, other }: SavedFile, stagin
   }
   try {
     await extractGzip(createReadStream(path), { cwd: staging, filter })
-    for (const { name, checksum } of manifest.nodes) {
+    for (const { name, checksum, links } of manifest.nodes) {
       const found = await measureFolder(stagedData(staging, name, other)).catch(() => undefined)
       if (found?.checksum !== checksum) throw new Error(`the data of ${name} do not match their checksum`)
+      if (links) await createLinks(stagedData(staging, name, other), links)
     }
   } catch (error) {
     const ofMachine = fromSystemError(error, staging)

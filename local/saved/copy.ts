@@ -34,10 +34,15 @@ export const stagingOf = (folder: string): Temporary => draftOf(join(folder, 'sa
  * Returns the part for a running testnet. `index` is its position in the file.
  * @throws LocalError
  */
-export async function openPart(folder: string, index: number, staging: string): Promise<SavedPart> {
+export async function openPart(
+  folder: string,
+  index: number,
+  staging: string,
+  { isFailure = false } = {},
+): Promise<SavedPart> {
   const record = await askRecord(folder)
   const staged = (node: string): string => stagedData(staging, node, index > 0 ? record.name : undefined)
-  return { folder, record, data: testnetData(folder, record), staged }
+  return { folder, record, data: testnetData(folder, record, isFailure), staged }
 }
 
 /** Renews a hold on the nodes until the work is done, and once more after that. */

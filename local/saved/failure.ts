@@ -19,7 +19,6 @@ const SHARE_OF_FREE_SPACE = 1 / 4
 export interface FailureTerms {
   /** The limit of the data of all nodes together. */
   readonly maxBytes: number
-  readonly warn: (text: string) => void
   readonly signal: AbortSignal
 }
 
@@ -30,7 +29,7 @@ export interface FailureTerms {
 export async function saveFailure(
   folders: readonly [string, ...string[]],
   path: string,
-  { maxBytes, warn, signal }: FailureTerms,
+  { maxBytes, signal }: FailureTerms,
 ): Promise<void> {
   using staging = stagingOf(folders[0])
   const room = SHARE_OF_FREE_SPACE * Math.min(await freeBytes(folders[0]), await freeBytes(dirname(path)))
@@ -40,10 +39,11 @@ export async function saveFailure(
     if (bytes > maxBytes) throw new LocalError('too-large', `they have more than ${byteText(maxBytes)}`, 'allow more')
     if (bytes > room) throw new LocalError('disk-full', 'they would fill too much of the disk', 'free some space')
   }
-  const onLink = (link: string): void => warn(`${link} is a symbolic link, which is not saved`)
-  const parts = await Array.fromAsync(folders, (folder, index) => openPart(folder, index, staging.path))
+  const parts = await Array.fromAsync(folders, (folder, index) =>
+    openPart(folder, index, staging.path, { isFailure: true }),
+  )
   await whileFrozen(parts, async () => {
-    for (const { data, staged } of parts) await data.copy(staged, { signal, onBytes, onLink })
+    for (const { data, staged } of parts) await data.copy(staged, { signal, onBytes })
   })
   await packParts(parts, staging.path, path, signal)
 }

@@ -39,6 +39,8 @@ const partSchema = z.object({
           .or(z.literal(ENGINE_DATA)),
         bytes: z.int().min(0),
         checksum: z.string(),
+        /** The target of each symbolic link, by its path. No link is unpacked from the archive itself. */
+        links: z.record(z.string(), z.string()).optional(),
       }),
     )
     .max(MAX_SAVED_NODES),

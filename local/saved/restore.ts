@@ -34,7 +34,10 @@ export async function restoreData(
   for (const name of required(restored, 'the record of the restore').nodes) {
     await mkdir(nodeFolder(folder, name), { recursive: true, mode: 0o700 })
     await rename(stagedData(staging, name, saved.other), nodeDataFolder(folder, name))
-    await writeFile(join(nodeDataFolder(folder, name), MOVED_FILE), '')
+    const moved = join(nodeDataFolder(folder, name), MOVED_FILE)
+    // The data may have a symbolic link of that name.
+    await rm(moved, { force: true })
+    await writeFile(moved, '')
   }
   if (engine) await rename(stagedData(staging, ENGINE_DATA, saved.other), engineFolder(folder))
   await rm(staging, removalOptions)

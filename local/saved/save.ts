@@ -1,7 +1,7 @@
 // `trellis save`: stops the nodes of a testnet at one head, copies their data, and starts them again. Many clients keep
 // their newest blocks in memory until they are stopped in order.
 
-import { constants, existsSync } from 'node:fs'
+import { constants, existsSync, lstatSync } from 'node:fs'
 import { access, rename } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import type { BlockRef, NodeStatus } from '../../api/observing/observation.ts'
@@ -65,7 +65,7 @@ export async function saveTestnets(
     const { height } = required(parts[0], 'the first testnet')
     progress(`stopping the nodes at height ${height}, to copy their data`)
     const copyAll = async (): Promise<void> => {
-      for (const { data, staged } of parts) await data.copy(staged, { signal, onLink: refuseLink })
+      for (const { data, staged } of parts) await data.copy(staged, { signal })
     }
     // The halts are nested, so that all testnets are down during the copy. No chain may know a block that the copy of
     // another chain lacks.
@@ -85,7 +85,7 @@ export async function saveTestnets(
       for (const { name } of data.writers) await awaitReady(testnet, name, signal)
       await checkKept(record, block)
     }
-    if (existsSync(path)) throw isTaken(path)
+    if (!isFree(path)) throw isTaken(path)
     await rename(draft, path)
     return height
   } catch (error) {
@@ -115,7 +115,7 @@ async function checkSave({ name, record, standing }: LocalTestnet, path: string)
       `the nodes of ${name} do not promise to keep their chain when they stop`,
       'set `chain.promises.survivesCrash` if they do',
     )
-  if (existsSync(path)) throw isTaken(path)
+  if (!isFree(path)) throw isTaken(path)
   const prepared = (record.testnet as Testnet).spec.groups.map(({ client }) => client?.exec?.prepare)
   if (!hasNamespaces(record) && !record.engine && /\{(host|peers)\b/.test(JSON.stringify(prepared)))
     throw new LocalError(
@@ -128,8 +128,10 @@ async function checkSave({ name, record, standing }: LocalTestnet, path: string)
   })
 }
 
-function refuseLink(path: string): never {
-  throw new LocalError('refused', `${path} is a symbolic link, which is not saved`, 'put a copy in its place')
+/** Tells whether the path has nothing, or an empty file. */
+function isFree(path: string): boolean {
+  const stats = existsSync(dirname(path)) ? lstatSync(path, { throwIfNoEntry: false }) : undefined
+  return !stats || (stats.isFile() && stats.size === 0)
 }
 
 const isTaken = (path: string): LocalError =>

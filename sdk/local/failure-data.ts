@@ -32,7 +32,7 @@ export async function saveFailedTestnets(
   if (first === undefined || store.maxBytes === 0) return undefined
   progress.update('saving the data of the nodes')
   const { saveFailure } = await import('../../local/saved/failure.ts')
-  const terms = { maxBytes: store.maxBytes, warn: (text: string) => progress.line(text), signal }
+  const terms = { maxBytes: store.maxBytes, signal }
   const write = (path: string): Promise<void> => saveFailure([first, ...others], path, terms)
   const file = await addFailureData(store, { experiment: experiment.metadata.name, isSpare: isTrial }, write).catch(
     error => {
