@@ -101,7 +101,6 @@ const runKind: Kind<ChaosExperiment> = { kind: 'ChaosExperiment', schema: experi
 
 export const experimentKind: Kind<ChaosExperiment> = {
   ...runKind,
-  hint: () => undefined,
   check: experiment =>
     experiment.spec.variations ? checkMatrix(experiment, experiment.spec.variations) : checkExperiment(experiment),
 }

@@ -19,6 +19,7 @@ import { placements } from '../../testnet/expand.ts'
 import { type ExitCode, exitCode, type SetExit } from '../exit-codes.ts'
 import { interruptible } from '../interruptible.ts'
 import { encodeOutput, type Format, outputOption } from '../output.ts'
+import { withProgramName } from '../program-name.ts'
 import { stderrProgress } from '../progress.ts'
 import type { Terminal } from '../terminal.ts'
 import { ALL_NODES_HINT, checkProgressLine, checkSummary, checkText } from '../views/checks.ts'
@@ -89,7 +90,11 @@ async function checkFile(file: string, options: CheckOptions, terminal: Terminal
 }
 
 function print(rows: readonly CheckRow[], { output }: CheckOptions, terminal: Terminal): void {
-  terminal.out(output === 'json' || output === 'yaml' ? encodeOutput(rows, output) : checkText(rows, terminal))
+  terminal.out(
+    output === 'json' || output === 'yaml'
+      ? encodeOutput(rows, output)
+      : withProgramName(checkText(rows, terminal), terminal.env),
+  )
 }
 
 async function placeRows(options: PlaceOptions, terminal: Terminal): Promise<CheckRow[]> {
