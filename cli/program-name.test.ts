@@ -23,4 +23,5 @@ test.each([
   'this is a bug in trellis, see',
   'the protocol `trellis` has',
   '  trellis 0.1.0',
+  'Folder  trellis runs/1',
 ])('other uses of the name stay: %s', text => expect(withProgramName(text, {})).toBe(text))

@@ -8,7 +8,7 @@ import { findInPath } from '../sdk/shell-line.ts'
 import { shownPath } from '../sdk/shown-path.ts'
 
 /** A command stands in backticks, indented or in a column, or after another command. */
-const NAME_IN_COMMAND = /(?<=`| {2}|&& )trellis(?= [a-z])/g
+const NAME_IN_COMMAND = /(?<=`| {2}|&& )trellis(?= [a-z]+(?:[ `]|$))/gm
 
 /** Returns prose with the right name in each of its commands. Data, such as JSON or a log, must not pass through here. */
 export const withProgramName = (text: string, env: NodeJS.ProcessEnv): string =>

@@ -18,6 +18,7 @@ import { comparisonText } from '../../../chaos/report/terminal/comparison-text.t
 import type { LineOptions } from '../../../chaos/report/terminal/lines.ts'
 import type { SummaryOptions } from '../../../chaos/report/terminal/summary.ts'
 import { verdictText } from '../../../chaos/report/terminal/text.ts'
+import { trellis } from '../../../foundation/text/command-line.ts'
 import { plain } from '../../../foundation/text/theme.ts'
 import { checkOutputs, type Output, writeOutput } from '../../../sdk/output-file.ts'
 import { isStream } from '../../../sdk/output-stream.ts'
@@ -28,7 +29,7 @@ import { shownPath } from '../../../sdk/shown-path.ts'
 import { seenFrom, suiteFiles } from '../../../sdk/suite/results.ts'
 import type { ExitCode, SetExit } from '../../exit-codes.ts'
 import { encodeOutput, type Format, outputOption } from '../../output.ts'
-import { pastableCommand } from '../../pastable-command.ts'
+import { withProgramName } from '../../program-name.ts'
 import type { Terminal } from '../../terminal.ts'
 
 export interface ReportOptions {
@@ -87,7 +88,7 @@ export function reportRun(
   setExit: SetExit,
 ): void {
   const { record, verdict, seconds, whyNoRecord, folder, logs, source } = result
-  const scene = shownScene(result, (...words) => pastableCommand(terminal, ...words))
+  const scene = shownScene(result)
   const storedPage = record || verdict.soak ? undefined : readRunFile(folder, runFiles.report)
   const hasReport = record !== undefined || verdict.soak !== undefined || storedPage !== undefined
   const missing = [!hasReport && options.report && '--report', !record && options.record && '--record'].filter(Boolean)
@@ -105,7 +106,7 @@ export function reportRun(
     : undefined
   const results = { record, logs, folder: folder && shownPath(folder), report: report && shownPath(report) }
   const stored = results.folder ?? source ?? (record && options.record)
-  const more = stored && !options.verbose ? pastableCommand(terminal, 'chaos', 'judge', stored, '-v') : undefined
+  const more = stored && !options.verbose ? trellis`chaos judge ${stored} -v` : undefined
   terminal.out(formatVerdict(verdict, options, terminal, { ...results, ...scene, more }))
   if (options.output === 'json' || options.output === 'yaml') {
     if (scene.restore) terminal.err(`\`${scene.restore}\` ${RESTORE_NOTE}`)
@@ -150,7 +151,7 @@ export function reportSuiteResult(
   if (output === 'json' || output === 'yaml') terminal.out(encodeOutput(resultFormat.stamp(suiteResult), output))
   else {
     if (verbose) for (const { verdict } of suiteResult.runs) terminal.out(formatVerdict(verdict, { verbose }, terminal))
-    terminal.out(comparisonText(suiteResult, lineOptionsFor(terminal)))
+    terminal.out(withProgramName(comparisonText(suiteResult, lineOptionsFor(terminal)), terminal.env))
   }
   setExit(exitCodes[suiteResult.result] as ExitCode)
 }
@@ -168,7 +169,7 @@ function formatVerdict(
   results: Partial<SummaryOptions> = {},
 ): string {
   if (output === 'json' || output === 'yaml') return encodeOutput(resultFormat.stamp(verdict), output)
-  return verdictText(verdict, { verbose, ...results, ...lineOptionsFor(terminal) })
+  return withProgramName(verdictText(verdict, { verbose, ...results, ...lineOptionsFor(terminal) }), terminal.env)
 }
 
 /**
