@@ -76,6 +76,11 @@ describe('invalid YAML', () => {
     ],
     ['an unknown tag', `${head}${spec}  seed: !secret x\n`, /^demo\.yaml:12:9: is not valid YAML: .*; remove the tag/],
     ['an alias of nothing', `${head}${spec}  seed: *nobody\n`, /nobody/],
+    [
+      'a Markdown fence',
+      `\`\`\`yaml\n${head}${spec}\`\`\`\n`,
+      /^demo\.yaml:1:1: has the fence of a Markdown code block/,
+    ],
     ['a list', '- a\n', /^demo\.yaml:1:1: expected an object/],
     ['text', 'hello', /^demo\.yaml:1:1: expected an object/],
     ['nothing', '', /^demo\.yaml: is empty/],

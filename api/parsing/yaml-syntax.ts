@@ -69,6 +69,8 @@ function tokensOf(text: string, lines: LineCounter, problemAt: YamlFile['problem
       const name = code === '00A0' ? 'a no-break space' : 'a special space'
       throw refusal(`has ${name} (U+${code})`, 'replace it with an ordinary space', falseSpace)
     }
+    if (isPlainScalar && word.startsWith('```'))
+      throw refusal('has the fence of a Markdown code block', 'remove the lines that begin with ```')
     isPlainScalar = word === CST.SCALAR && parser.stack.at(-1)?.type !== 'block-scalar'
     for (const token of parser.next(word)) {
       tokens.push(token)
