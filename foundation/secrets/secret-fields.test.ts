@@ -94,3 +94,9 @@ test("a log loses the short keys of a node's URL", () => {
   const redactor = new Redactor(secretsIn({ nodes: [{ url }] }))
   expect(redactor.text(`no k3x9q2.example, GET /abc123?id=ab12`)).not.toMatch(/k3x9|abc1|ab12/)
 })
+
+test('takes a typed number for its digits', () => {
+  const document = { files: { 'a.json': { rate: '!number 1.0', pin: '!number 81726354091827364554' } } }
+  expect(redacted(document)).toEqual({ files: { 'a.json': { rate: '!number 1.0', pin: REDACTED } } })
+  expect(secretsIn(document)).toEqual(['81726354091827364554'])
+})

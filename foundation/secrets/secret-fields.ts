@@ -4,6 +4,7 @@
 
 import { isLargeInteger } from '../json/exact-json.ts'
 import { tryParseJson } from '../json/json.ts'
+import { typedDigits } from '../json/typed-number.ts'
 import { namesPassword, replacedBy, replaceInArgument, replaceInNodeUrl, replaceUrlSecrets } from './credentials.ts'
 import { isOnlyPlaceholders, isOrdinary, isQuantity } from './ordinary-values.ts'
 import { isProgram, secretsOfField, secretsOfText } from './secret-values.ts'
@@ -98,7 +99,12 @@ export function mapFields(value: unknown, replace: (field: string, inner: unknow
 
 /** `replace` also gets the name of the field that holds each text. */
 function mapStrings(value: unknown, replace: (text: string, name: string) => string, name = ''): unknown {
-  if (typeof value === 'string') return replace(value, name)
+  if (typeof value === 'string') {
+    // Only the digits of a typed number can be secret, and never its prefix.
+    const text = typedDigits(value) ?? value
+    const replaced = replace(text, name)
+    return replaced === text ? value : replaced
+  }
   return isReference(value) || isLargeInteger(value)
     ? value
     : mapFields(value, (field, inner) => mapStrings(inner, replace, field))

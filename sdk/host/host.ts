@@ -18,6 +18,7 @@ import { verdictText } from '../../chaos/report/terminal/text.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { RecentMap } from '../../foundation/bounded-map.ts'
 import { required } from '../../foundation/required.ts'
+import { exactYaml } from '../../foundation/text/yaml-options.ts'
 import { continuing } from '../../local/saved/manifest.ts'
 import { type Temporary, temporaryFolder } from '../../local/state/temporary.ts'
 import { chosenWorld } from '../../testnet/experiments/abilities.ts'
@@ -353,7 +354,10 @@ export class LibraryHost implements Handlers {
     const named = experiment.parsed.value.spec.testnet
     const isOther = this.#testnet.others?.some(other => other.metadata.name === named)
     const spec = { ...(written as object), testnet: isOther ? named : this.#writtenName }
-    return { ...judged, yaml: stringify({ apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata, spec }) }
+    return {
+      ...judged,
+      yaml: stringify({ apiVersion: API_VERSION, kind: 'ChaosExperiment', metadata, spec }, exactYaml),
+    }
   }
 
   /** Lets the testnet keep running if the user has asked for `keep: 'on-failure'`. */

@@ -4,15 +4,22 @@ import { withReferences } from '../../api/testnet/references.ts'
 import { joinTestnets } from '../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import type { SavedFile, SaveManifest } from '../../local/saved/manifest.ts'
+import { kindOfFile, wrongKindError } from '../file-kind.ts'
 import { resolveReferences } from '../references.ts'
 
 /**
  * Opens a file that `trellis save` or a failed run wrote, if a path is given. The code for archives is loaded only in
  * that case.
- * @throws LocalError
+ * @throws LocalError, UsageError
  */
-export const openSavedIfNamed = async (path: string | undefined): Promise<SavedFile | undefined> =>
-  path === undefined ? undefined : (await import('../../local/saved/archive.ts')).openSaved(resolve(path))
+export async function openSavedIfNamed(path: string | undefined): Promise<SavedFile | undefined> {
+  if (path === undefined) return undefined
+  const kind = kindOfFile(path)
+  // A damaged saved testnet may look like any of the last three.
+  if (kind && !['saved', 'gzip', 'archive', 'binary'].includes(kind.id))
+    throw wrongKindError(path, kind, 'a saved testnet')
+  return await (await import('../../local/saved/archive.ts')).openSaved(resolve(path))
+}
 
 /** Returns the saved Testnet with the others of its file, and reads their references again. @throws InputError */
 export function savedTestnet({ others = [], ...first }: SaveManifest): Testnet {
