@@ -18,6 +18,7 @@ import { planRuns } from '../../sdk/experiment-plan.ts'
 import { previewHere } from '../../sdk/local/driver.ts'
 import { localTestnetUnderTest } from '../../sdk/local/run.ts'
 import { previewCompose, readResolved, resolveSelections } from '../../sdk/local/selections.ts'
+import { assertNoSecretFiles } from '../../sdk/printed-testnet.ts'
 import { documentsForCluster } from '../../sdk/scripts.ts'
 import { exitCode, type SetExit } from '../exit-codes.ts'
 import { encodeOutput, type Format, outputOption } from '../output.ts'
@@ -55,8 +56,10 @@ export function addPlan(program: Command, terminal: Terminal, setExit: SetExit):
       const documents = readAndNoteSkipped(experimentPath(file), terminal)
       if (options.resolved) {
         const format = options.output === 'json' ? 'json' : 'yaml'
-        const texts = documentsForCluster(readTestnetFile(file, options.name, documents), file).map(
-          ({ testnet: { apiVersion, kind }, written }) => encodeOutput({ apiVersion, kind, ...written }, format),
+        const resolved = documentsForCluster(readTestnetFile(file, options.name, documents), file)
+        for (const { testnet, written } of resolved) assertNoSecretFiles(testnet, written)
+        const texts = resolved.map(({ testnet: { apiVersion, kind }, written }) =>
+          encodeOutput({ apiVersion, kind, ...written }, format),
         )
         noteTypedNumbers(documents, terminal)
         return terminal.out(texts.join(format === 'json' ? '\n' : '\n---\n'))

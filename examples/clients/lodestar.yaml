@@ -14,6 +14,7 @@ spec:
       weight: 16
       client:
         env: { LODESTAR_PRESET: minimal }
+        settingsFiles: [execution.json]
         exec:
           api: beacon
           ports: { p2p: 9000, api: 9596, rpc: 8545, engine: 8551 }

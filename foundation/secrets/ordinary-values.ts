@@ -21,6 +21,7 @@ const QUANTITY =
 const HOST = String.raw`(?:[a-z][a-z\d_-]{0,23}(?:\.[a-z\d-]{1,24}){0,8}|[\d.]{7,15}|\[[\da-f:]{2,39}\])`
 const forms = [
   QUANTITY,
+  /^0x0*[\da-f]{0,8}0*$/i,
   /^v?\d+\.\d+\.\d+(?:[-+][a-z\d.]{1,16})?$/,
   /^\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[-+][\d:]+)?)?$/,
   // Base64 may begin with a slash too, but hardly with a folder's name.
@@ -35,7 +36,7 @@ const forms = [
   // This is an image with a version.
   /^[a-z][a-z\d.-]{0,31}(?:\/[a-z][a-z\d._-]{0,31}){0,3}:(?:latest|v?\d+(?:\.\d+)+(?:-[a-z\d.]{1,16})?)$/,
   // These are addresses of accounts, in Ethereum's hex and in bech32.
-  /^(?:0x[\da-fA-F]{40}|0x0*|(?![\da-f]+$)[a-z]+1[ac-hj-np-z02-9]{38})$/,
+  /^(?:0x[\da-fA-F]{40}|(?![\da-f]+$)[a-z]+1[ac-hj-np-z02-9]{38})$/,
   // These are an option without a value, an option of the JVM, a list of switches, and a filter of a log.
   /^(?:--?[a-z][a-z.-]{0,47}\d?|-X(?:X:[\w+=-]{1,48}|[a-z]{2}\d{1,6}[kmgKMG]?))$/,
   /^(?:[a-z_.]{2,32}=(?:\d{1,5}|true|false)(?::|$))+$/,

@@ -6,7 +6,7 @@ import { isCommon } from './ordinary-values.ts'
 import { SecretIndex } from './secret-index.ts'
 
 export const REDACTED = '(redacted)'
-/** A longer secret is searched for in pieces of this length, and not in encodings. */
+/** Of a longer secret, only parts of its beginning are searched for. Its lines and fields are learnt apart. */
 const MAX_SECRET_CHARS = 4_096
 /** Every long part of a key or of a mnemonic is secret too. That does not hold for a sentence or a URL. */
 const KEY_OR_MNEMONIC =
@@ -29,7 +29,7 @@ export class Redactor {
     if (this.#known.has(secret) || isCommon(secret)) return
     this.#known.add(secret)
     if (secret.length > MAX_SECRET_CHARS) {
-      for (let at = 0; at < secret.length; at += MAX_SECRET_CHARS) this.learn(secret.slice(at, at + MAX_SECRET_CHARS))
+      this.#index.add(secret.slice(0, MAX_SECRET_CHARS), true)
       return
     }
     const findsFragments = KEY_OR_MNEMONIC.test(secret)

@@ -10,11 +10,14 @@ const FRAGMENT_CHARS = 16
 const ANCHOR_STEP = FRAGMENT_CHARS - ANCHOR_CHARS + 1
 /** A fragment of fewer different characters, such as a run of zeros, is in many hashes too. */
 const MIN_FRAGMENT_VARIETY = 5
+/** A longer fragment always counts, so that a long repetition is not compared again from each of its places. */
+const MAX_HASH_CHARS = 64
 /** This bounds the work at each place of a text, also if many secrets share a piece. */
 const MAX_PER_ANCHOR = 8
-/** Each character shifts the hash by this many bits, so only the characters of one anchor are left in it. */
-const HASH_SHIFT = 3
-const HASH_MASK = 2 ** (HASH_SHIFT * ANCHOR_CHARS) - 1
+/** The hash of an anchor is a polynomial in this base, so that it can roll along a text (Rabin and Karp). */
+const BASE = 131
+const FIRST_FACTOR = (BASE ** ANCHOR_CHARS) | 0
+const FILTER_BITS = 22
 /** Such a secret counts only as a whole word, and not within a longer word, number or hash. */
 const WORD_OR_NUMBER = /^(?:[A-Za-z]{1,15}|[\da-fA-F]{1,15})$/
 const WORD_CHARACTER = /[A-Za-z\d]/
@@ -26,12 +29,19 @@ interface Anchor {
   readonly findsFragments: boolean
 }
 
-const nextHash = (hash: number, code: number): number => ((hash << HASH_SHIFT) ^ code) & HASH_MASK
+/** Returns the hash of the anchor that ends at `last`, from that of the anchor before it. */
+function rolled(hash: number, text: string, last: number): number {
+  const leaving = last < ANCHOR_CHARS ? 0 : text.charCodeAt(last - ANCHOR_CHARS)
+  return (Math.imul(hash, BASE) + text.charCodeAt(last) - Math.imul(leaving, FIRST_FACTOR)) | 0
+}
+
+/** Spreads the hashes over the filter, by Knuth's multiplicative method. */
+const placeInFilter = (hash: number): number => Math.imul(hash, 0x9e_37_79_b1) >>> (32 - FILTER_BITS)
 
 export class SecretIndex {
   readonly #anchors = new Map<string, Anchor[]>()
   /** Marks the hashes of all anchors, so that most places of a text need no look-up. */
-  #hashes: Uint8Array | undefined
+  #filter: Uint8Array | undefined
 
   /** Adds a text of at least `MIN_SECRET_CHARS`. With `findsFragments`, long parts of it are found too. */
   add(secret: string, findsFragments: boolean): void {
@@ -51,9 +61,9 @@ export class SecretIndex {
     const piece = anchor.secret.slice(anchor.offset, anchor.offset + ANCHOR_CHARS)
     this.#anchors.getOrInsert(piece, []).push(anchor)
     let hash = 0
-    for (let at = 0; at < ANCHOR_CHARS; at++) hash = nextHash(hash, piece.charCodeAt(at))
-    this.#hashes ??= new Uint8Array(HASH_MASK + 1)
-    this.#hashes[hash] = 1
+    for (let at = 0; at < ANCHOR_CHARS; at++) hash = rolled(hash, piece, at)
+    this.#filter ??= new Uint8Array(2 ** FILTER_BITS)
+    this.#filter[placeInFilter(hash)] = 1
   }
 
   /** Returns the text with `mark` in place of each secret. Secrets that overlap get one mark. */
@@ -71,13 +81,13 @@ export class SecretIndex {
 
   #find(text: string): Span[] {
     const found: Span[] = []
-    const hashes = this.#hashes
-    if (!hashes) return found
+    const filter = this.#filter
+    if (!filter) return found
     let hash = 0
     for (let last = 0; last < text.length; last++) {
-      hash = nextHash(hash, text.charCodeAt(last))
+      hash = rolled(hash, text, last)
       const at = last + 1 - ANCHOR_CHARS
-      if (hashes[hash] === 0 || at < 0) continue
+      if (filter[placeInFilter(hash)] === 0 || at < 0) continue
       for (const anchor of this.#anchors.get(text.slice(at, last + 1)) ?? []) {
         const latest = found.at(-1)
         if (latest?.secret === anchor.secret && last < latest.end) continue
@@ -105,9 +115,9 @@ function matchAt(text: string, at: number, { secret, offset, findsFragments }: A
   const length = end - start
   if (length < secret.length) {
     const isFragment = findsFragments && length >= FRAGMENT_CHARS
-    return isFragment && new Set(text.slice(start, end)).size >= MIN_FRAGMENT_VARIETY
-      ? { secret, start, end }
-      : undefined
+    const isTelling = (): boolean =>
+      length > MAX_HASH_CHARS || new Set(text.slice(start, end)).size >= MIN_FRAGMENT_VARIETY
+    return isFragment && isTelling() ? { secret, start, end } : undefined
   }
   const isWithinWord = WORD_OR_NUMBER.test(secret) && WORD_CHARACTER.test((text[start - 1] ?? '') + (text[end] ?? ''))
   return isWithinWord ? undefined : { secret, start, end }

@@ -8,8 +8,12 @@ import { hasOrdinaryForm, isOrdinary } from './ordinary-values.ts'
 
 /** JSON that is nested more deeply is read as text. */
 const MAX_DEPTH = 32
+/** A longer line is only searched for keys, which bounds the time that the patterns take. */
+const MAX_PARSED_CHARS = 4_096
 /** A longer binary file is a program or a database, and not a key. */
 const MAX_BINARY_KEY_BYTES = 256
+/** A key has at least this many different bytes. */
+const MIN_BINARY_KEY_VARIETY = 12
 const SOURCE_FILE = /\.(?:[cm]?[jt]sx?|jar|java|p[ly]|rb|(?:ba|z)?sh|go|rs|sol|[ch](?:pp)?|mod|sum|lock|md)$/
 const ASSIGNMENT = /^(?:export |- )?["']?([\w.-]{1,64})["']?\s*(?:=(?!=*$)|:(?=\s))\s*(.*)$/
 const COMMENT = /^(?:#|\/\/|;)/
@@ -35,6 +39,7 @@ export function secretsOfValue(written: string): string[] {
   if (document !== undefined) return secretsOfData(document)
   if (isOrdinary(value)) return []
   if (value.includes('\n')) return value.split('\n').flatMap(line => secretsOfLine(line.trim()))
+  if (value.length > MAX_PARSED_CHARS) return [value, ...keysIn(value)]
   const passwords = replacedBy(replace => replaceInArgument(replaceDsnSecrets(value, replace), '', replace))
   const items = value.split(/[\s,;&]+/).map(item => item.replace(/^[\w.-]+[=:](?![=/]|$)/, ''))
   const parts = [...items.flatMap(partsOfItem), ...keysIn(value.replace(/\S+:\/\/\S+/g, ''))]
@@ -48,7 +53,9 @@ export function secretsOfText(text: string): string[] {
   const value = text.trim()
   if (/^[\p{L}\d _-]+$/u.test(value)) return /^\d+$/.test(value) || !hasOrdinaryForm(value) ? [value] : []
   const isOneSetting = !value.includes('\n') && ASSIGNMENT.test(value)
-  return [...secretsOfValue(value), ...(isOneSetting ? secretsOfLine(value) : [])]
+  // A password may look like a setting without quotes.
+  const isPlain = !isOneSetting || !/["']$/.test(value)
+  return [...(isPlain ? secretsOfValue(value) : []), ...(isOneSetting ? secretsOfLine(value) : [])]
 }
 
 /** Returns the secrets in a variable, or in a field of a file. */
@@ -76,14 +83,17 @@ export const isProgram = (path: string, text = ''): boolean => SOURCE_FILE.test(
 
 /** Returns the secrets in a file. A program has none. */
 export function secretsOfFile(path: string, content: Buffer): string[] {
-  if (content.includes(0) || !isUtf8(content))
-    return content.length <= MAX_BINARY_KEY_BYTES && !isProgram(path) ? [content.toString('hex')] : []
+  if (content.includes(0) || !isUtf8(content)) {
+    const isKey = content.length <= MAX_BINARY_KEY_BYTES && new Set(content).size >= MIN_BINARY_KEY_VARIETY
+    return isKey ? [content.toString('hex')] : []
+  }
   const text = content.toString()
   return isProgram(path, text) ? [] : secretsOfText(text)
 }
 
 /** Returns the secrets in one line of a file in any format, such as TOML, YAML, INI, PEM or `.env`. */
 function secretsOfLine(line: string): string[] {
+  if (line.length > MAX_PARSED_CHARS) return secretsOfValue(line)
   if (ARMOR.test(line) || /^\[+[\w.-]+\]+$|^[\w.-]{1,24}:$/.test(line)) return []
   // A comment may be an earlier secret, or a password that begins with such a character.
   if (COMMENT.test(line) && /\s/.test(line)) return keysIn(line)

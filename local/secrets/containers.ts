@@ -1,12 +1,16 @@
 // Collects the secrets that containers get: from their variables, their commands and their mounts.
 
+import { dirname, join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { entries } from 'tar'
 import { type IsSettings, secretsIn } from '../../foundation/secrets/secret-fields.ts'
 import { secretsOfText, secretsOfVariables } from '../../foundation/secrets/secret-values.ts'
-import type { ComposeModel } from '../containers/compose/model.ts'
+import type { ComposeMember, ComposeModel } from '../containers/compose/model.ts'
 import type { Engine } from '../containers/engine.ts'
 import { type GivenFile, isWorthReading, MAX_READ, MAX_SECRET_FILE_BYTES, readFiles, secretsOfFiles } from './files.ts'
+
+/** An engine sends the large files of a folder too, so this limit is wider than that for folders of this machine. */
+const MAX_ARCHIVE_BYTES = 64 * 1_024 ** 2
 
 export interface ContainerLaunch {
   readonly command: readonly string[]
@@ -60,20 +64,40 @@ interface GivenResource {
   readonly environment?: string
 }
 
-/** Returns the first small files below a path of a container, which need not run. It returns what it can read. */
-export async function readContainerFiles({ docker }: Engine, id: string, path: string): Promise<GivenFile[]> {
+/**
+ * Returns the secrets in the files that the setup services of a Compose project have left in their mounts. `ids` has
+ * the containers by the keys of their members.
+ */
+export async function secretsOfSetupServices(
+  engine: Engine,
+  members: readonly ComposeMember[],
+  ids: ReadonlyMap<string, string>,
+  isSettings: IsSettings,
+): Promise<string[]> {
+  const reads = members.flatMap(({ key, isSetup, written: { volumes = [] } }) => {
+    const id = isSetup ? ids.get(key) : undefined
+    return volumes.flatMap(({ target, read_only }) => (id && !read_only ? readLeftFiles(engine, id, target) : []))
+  })
+  return secretsOfFiles((await Promise.all(reads)).flat(), isSettings)
+}
+
+/** Returns the small files that a container had below a path when it ended, as far as it can read them. */
+async function readLeftFiles({ docker }: Engine, id: string, path: string): Promise<GivenFile[]> {
   const files: GivenFile[] = []
   let archive: Readable | undefined
   let count = 0
   let bytes = 0
   try {
-    archive = (await docker.getContainer(id).getArchive({ path })) as Readable
+    const container = docker.getContainer(id)
+    const endedAt = Date.parse((await container.inspect()).State.FinishedAt)
+    archive = (await container.getArchive({ path })) as Readable
     for await (const entry of entries(archive, { strict: true })) {
-      // The engine sends the large files too, so they count against a wider limit.
       bytes += entry.size
-      if (++count > MAX_READ.entries || bytes > 16 * MAX_READ.bytes) break
-      if (entry.type === 'File' && entry.size <= MAX_SECRET_FILE_BYTES && isWorthReading(entry.path))
-        files.push({ path: `${path}/../${entry.path}`, content: Buffer.from(await entry.bytes()) })
+      if (++count > MAX_READ.entries || bytes > MAX_ARCHIVE_BYTES) break
+      // An archive has whole seconds.
+      const isLeft = entry.type === 'File' && Number(entry.mtime) <= endedAt + 500
+      if (isLeft && entry.size <= MAX_SECRET_FILE_BYTES && isWorthReading(entry.path))
+        files.push({ path: join(dirname(path), entry.path), content: Buffer.from(await entry.bytes()) })
     }
   } catch {
     // The container or its mount is gone.

@@ -34,7 +34,7 @@ const OWN_KINDS: ReadonlySet<string | undefined> = new Set([
 ])
 /** Within a folder, these hold other people's code, or what a client has logged or stored. */
 const SKIPPED =
-  /^(?:node_modules|\.git|\.setup\.json|package(?:-lock)?\.json|LOG(?:\.old)?|OPTIONS-\d+|addrbook\.json|.*\.log)$/
+  /^(?:node_modules|\.git|\.setup\.json|package(?:-lock)?\.json|LOG(?:\.old)?|OPTIONS-\d+|addrbook\.json|chaindata|.*\.(?:log|db|wal))$/
 /** This finds the paths in a word such as `--key=./a.key`, or in a line for a shell. */
 const PATH_IN_WORD = /(?<![^\s"'=,:(<@])(?:\.\.?)?\/(?!\/)[^\s"',;:)|&<>]+/g
 

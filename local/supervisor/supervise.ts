@@ -9,6 +9,7 @@ import { alarmAt } from '../../foundation/async/alarm.ts'
 import { required } from '../../foundation/required.ts'
 import { upAdvice } from '../advice.ts'
 import { LocalError } from '../errors.ts'
+import { runsPrograms, withoutKnownSecrets } from '../secrets/known.ts'
 import { type NodeSite, processSite, type SiteOptions } from '../site.ts'
 import { discardUnused, isUnused, keepFromNowOn } from '../state/own-folder.ts'
 import { hasAttachedNodes, readRecord, type TestnetRecord } from '../state/record.ts'
@@ -118,6 +119,8 @@ export async function supervise(options: SuperviseOptions): Promise<EndCause> {
     if (!ended.aborted) failure = error
   }
   failure ??= lost.signal.reason
+  // The owner cannot do this, because the folder that notes the secrets may be gone by then.
+  if (failure && runsPrograms(record)) failure = withoutKnownSecrets(folder, supervisor.record, failure)
   // The orderly end that follows reports its processes as lost too.
   const whatWasLost: string | undefined = lost.signal.reason?.message
   cancelAlarm()

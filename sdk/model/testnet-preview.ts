@@ -5,6 +5,8 @@ import { possibleChanges, type ValidatorChange } from '../../api/experiment/vali
 import type { CalendarEntry } from '../../api/testnet/calendar.ts'
 import type { ChainPromises, FinalityKind } from '../../api/testnet/promises.ts'
 import { type ReleaseFacts, releaseFactsOf } from '../../api/testnet/releases.ts'
+import { replaceInNodeUrl } from '../../foundation/secrets/credentials.ts'
+import { REDACTED } from '../../foundation/secrets/redaction.ts'
 import type { NodeAddress } from '../../local/state/record.ts'
 import type { ExpandedTestnet, RegionLink } from '../../testnet/spec.ts'
 
@@ -18,7 +20,7 @@ export interface PlannedNode {
   readonly host: string
   readonly p2p: number
   readonly http: number
-  /** An attached node has its URL here, without the path and the credentials, and the names of its commands. */
+  /** An attached node has its URL here, without its path and its keys, and the names of its commands. */
   readonly attached?: { readonly origin: string; readonly commands: readonly string[] }
   /** A selected node has its container, service or pod here, the port of its API, and whether Trellis starts it. */
   readonly selected?: { readonly source: string; readonly port: number; readonly isSupervised: boolean }
@@ -113,7 +115,7 @@ export function previewTestnet(
           }),
           ...(attached &&
             !attached.source && {
-              attached: { origin: new URL(attached.url).origin, commands: Object.keys(attached.commands) },
+              attached: { origin: shownOrigin(attached.url), commands: Object.keys(attached.commands) },
             }),
         }
       },
@@ -121,3 +123,5 @@ export function previewTestnet(
     links: used.flatMap(from => used.map(to => between(from, to))),
   }
 }
+
+const shownOrigin = (url: string): string => replaceInNodeUrl(new URL(url).origin, () => REDACTED)

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { $ } from 'zx'
 import type { Verdict } from '../../api/results/verdict.ts'
-import { putFiles } from '../../local/containers/files.ts'
+import { putFiles, readSmallFile } from '../../local/containers/files.ts'
 import { readRecord } from '../../local/state/record.ts'
 import { nodeLogFile } from '../../local/state/state-folder.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
@@ -91,6 +91,14 @@ describe.skipIf('missing' in programs)('a Compose project', () => {
     expect(readFileSync(nodeLogFile(join(cli.home, 'net'), 'task'), 'utf8')).toContain('it costs $5')
   })
 
+  test('hides a config and a key of its setup service in the logs, but not the address of that key', async () => {
+    expect((await cli.run('logs', 'task')).stdout).toContain('it (redacted)')
+    const path = '/cometbft/node0/config/priv_validator_key.json'
+    const { address, priv_key } = JSON.parse(await readSmallFile(own.engine, containerOf('node-0').id, path))
+    appendFileSync(nodeLogFile(join(cli.home, 'net'), 'task'), `${address} signs with ${priv_key.value}\n`)
+    expect((await cli.run('logs', 'task')).stdout).toContain(`${address} signs with (redacted)`)
+  })
+
   test('refuses a second copy with the same fixed addresses', async () => {
     expect((await up('--name', 'two')).stderr).toContain('has the fixed addresses of the project (192.168.168.0/24)')
   })
@@ -121,7 +129,7 @@ describe.skipIf('missing' in programs)('a Compose project', () => {
     const files = $({ env: own.engine.env })`docker exec ${containerOf('db').id} cat note /starts`
     expect(await files.text()).toBe(`mine\nhook\n${'more\n'.repeat(2 * 3)}`)
     expect(nodeOf('task').state).toBe('finished')
-    expect((await cli.run('logs', 'task')).stdout).not.toContain('it costs')
+    expect(readFileSync(nodeLogFile(join(cli.home, 'net'), 'task'), 'utf8')).not.toContain('it costs')
   })
 
   test('passes a power loss in a shared folder, the end of a database that a node needs, and two changes of release', async () => {

@@ -45,7 +45,7 @@ test('an interrupted run leaves the logs of its nodes, without the secrets that 
         role: 'validator',
         count: 2,
         client: {
-          env: { API_TOKEN: WRITTEN, UPSTREAM: `https://rpc.example/v3/${URL_KEY}` },
+          env: { API_TOKEN: WRITTEN, CI_TOKEN: { fromEnv: 'CI_TOKEN' }, UPSTREAM: `https://rpc.example/v3/${URL_KEY}` },
           exec: { setup: [['sh', '-c', generate]], command: ['sh', '-c', script], status: ['cat', 'status.json'] },
         },
       },

@@ -9,7 +9,7 @@ import { hasListedNodes, listedNodeValues } from '../../api/testnet/attached.ts'
 import { APPLICATION_ACCOUNTS, FUNDED_RUN_ACCOUNTS, seedOf, type Testnet } from '../../api/testnet/testnet.ts'
 import { apiPassword, hasPort, portsIn } from '../../clients/presets/endpoints.ts'
 import { required } from '../../foundation/required.ts'
-import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
+import { secretsOfData } from '../../foundation/secrets/secret-values.ts'
 import { chainIdOf } from '../configs/genesis.ts'
 import { clientOf } from '../expand.ts'
 import { derive } from '../identity.ts'
@@ -108,7 +108,7 @@ export const commandSecrets = (
 ): string[] => [
   apiPassword(seedOf(testnet)),
   ...accounts.flatMap(({ privateKey, mnemonic }) => [privateKey, ...(mnemonic ? [mnemonic] : [])]),
-  ...secretsIn(nodes.map(({ outputs }) => outputs)),
+  ...secretsOfData(nodes.map(({ outputs }) => outputs)),
 ]
 
 const ownAccounts = (testnet: Testnet): ApplicationAccount[] =>

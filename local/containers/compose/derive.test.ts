@@ -2,12 +2,11 @@ import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { API_VERSION } from '../../../api/parsing/metadata.ts'
 import { testnetSchema } from '../../../api/testnet/testnet.ts'
-import { secretsIn } from '../../../foundation/secrets/secret-fields.ts'
 import { expand } from '../../../testnet/expand.ts'
 import { deriveProject } from './derive.ts'
 import { dropUnneeded } from './dropped.ts'
 import { isolationProblems } from './isolation.ts'
-import { type ComposeModel, composeMembers, parseComposeModel, printComposeModel, projectSecrets } from './model.ts'
+import { type ComposeModel, composeMembers, parseComposeModel, printComposeModel } from './model.ts'
 import { type BindSource, dataLayoutOf, movedData, namedDataPaths, planMounts, writablePaths } from './mounts.ts'
 import { projectRefusal } from './problems.ts'
 import { withComposeMembers } from './resolve.ts'
@@ -99,11 +98,6 @@ test('only setup services reach the outside, unless the user allows it for all',
     return Object.keys(derived.services).filter(key => Object.keys(derived.services[key]!.networks!).some(isOpen))
   }
   expect([reaching(false), reaching(true)]).toEqual([['setup'], ['a', 'setup']])
-})
-
-test('runs and dumps learn the secrets of the variables and commands', () => {
-  const a = { command: ['--password', 'hunter2'], environment: { NODE_KEY: 'c0ffee12c0ffee34', MONIKER: 'a', B: null } }
-  expect(secretsIn(projectSecrets({ name: 'p', services: { a } }))).toEqual(['hunter2', 'c0ffee12c0ffee34'])
 })
 
 test('a dollar sign is single in the model and double for Compose', () => {

@@ -1,7 +1,6 @@
 // A Compose project as `compose config` prints it, and the containers that it starts. Only the fields that Trellis
 // reads are declared here, and fields.ts lists all. Pure.
 import { required } from '../../../foundation/required.ts'
-import { secretsIn } from '../../../foundation/secrets/secret-fields.ts'
 import { compareNaturally, nodeNameFor } from '../../../testnet/selected.ts'
 
 export interface ComposeMount {
@@ -100,13 +99,6 @@ export const parseComposeModel = (json: string): ComposeModel =>
 /** Returns the model as JSON that Compose can read, with each `$` doubled again. */
 export const printComposeModel = (model: ComposeModel): string =>
   JSON.stringify(model, (_, value) => (typeof value === 'string' ? value.split('$').join('$$') : value))
-
-/** Returns the secrets in the commands and variables of all services, so that logs can be redacted. */
-export const projectSecrets = ({ services }: ComposeModel) => ({
-  secrets: Object.values(services).flatMap(({ entrypoint, command, environment }) =>
-    secretsIn({ entrypoint, command, env: environment }),
-  ),
-})
 
 export const fixedSubnets = ({ networks = {} }: ComposeModel): string[] =>
   Object.values(networks).flatMap(({ ipam }) => ipam?.config?.flatMap(({ subnet }) => subnet ?? []) ?? [])

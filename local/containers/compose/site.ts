@@ -19,8 +19,11 @@ import { readyPollMs } from '../../../runtime/readiness.ts'
 import { selectedPorts } from '../../../testnet/attached.ts'
 import { scriptPlace } from '../../../testnet/containers/container-layout.ts'
 import { expand } from '../../../testnet/expand.ts'
+import { findSettings } from '../../../testnet/secrets.ts'
 import { LocalError } from '../../errors.ts'
 import { memberNames, neighboursOf } from '../../network/neighbours.ts'
+import { secretsOfProject, secretsOfSetupServices } from '../../secrets/containers.ts'
+import { noteSecrets } from '../../secrets/known.ts'
 import type { NodeSite, SiteOptions } from '../../site.ts'
 import { readyTimeoutMs } from '../../start/ready-timeout.ts'
 import { nodeConfigText } from '../../state/node-config.ts'
@@ -29,7 +32,6 @@ import {
   engineFolder,
   nodeConfigFile,
   nodeFolder,
-  projectSecretsFile,
   readJson,
   testnetFolder,
   writeFileWhole,
@@ -54,7 +56,6 @@ import {
   type ComposeMount,
   composeMembers,
   gracePeriodMs,
-  projectSecrets,
   restartPolicyOf,
   tmpfsPaths,
 } from './model.ts'
@@ -331,7 +332,8 @@ export function composeSite(options: SiteOptions): NodeSite {
     model = read.model
     // The files may have changed since the testnet was resolved.
     refuseProject(isolationProblems(model, composeMachine(process.env)))
-    writeFileWhole(projectSecretsFile(folder), JSON.stringify(projectSecrets(model)))
+    const isSettings = findSettings(testnet)
+    noteSecrets(folder, secretsOfProject(model, process.env, isSettings))
     members = composeMembers(
       model,
       testnets.flatMap(({ spec }) => spec.groups),
@@ -348,6 +350,7 @@ export function composeSite(options: SiteOptions): NodeSite {
       [nextImage]: await ensureImage(session.engine, nextImage, 'IfNotPresent', warn, signal),
     }
     const ids = await (startedBy === record.name ? startProject : joinProject)(read, signal)
+    if (!keptLayout) noteSecrets(folder, await secretsOfSetupServices(session.engine, members, ids, isSettings))
     Object.assign(shared.images, next)
     const connect = async (node: NodeRecord): Promise<void> => {
       const member = memberOf(node.name)
