@@ -193,12 +193,12 @@ describe('bounds', () => {
     ['keys', keys(MAX_KEYS + 2).join('\n'), /^demo\.yaml:3000\d:\d+: has a mapping with more than 30000 keys/],
     ['keys in braces', `{${keys(MAX_KEYS + 1).join()}}`, /^demo\.yaml:1:\d+: has a mapping with more than 30000/],
     ['empty documents', '---\n'.repeat(100_000), /^demo\.yaml:2001:\d+: has more than 2000 documents/],
-    ['merges', `${'{<<: '.repeat(500)}{${keys(5_000).join()}}${'}'.repeat(500)}`, /aliases and merges repeat more/],
+    ['merges', `${'{<<: '.repeat(400)}{${keys(5_000).join()}}${'}'.repeat(400)}`, /aliases and merges repeat more/],
     ['repeated text', `a: &a ${'x'.repeat(500_000)}\nb: [${'*a,'.repeat(40)}]`, /:2:\d+: .* 16777216 characters/],
     [
       'levels through an alias',
       `a: &a ${'['.repeat(400)}${']'.repeat(400)}\nb: ${'['.repeat(400)}*a${']'.repeat(400)}`,
-      /:2:404: .*nested more than 700/,
+      /:2:404: .*nested more than 500/,
     ],
   ])('too many %s', (_name, text, expected) => {
     expect(lines(text)).toEqual([expect.stringMatching(expected)])
@@ -217,7 +217,7 @@ describe('bounds', () => {
     ['dashes', '- '.repeat(20_000)],
     ['question marks', '? '.repeat(20_000)],
   ])('nesting by %s', (_name, text) => {
-    expect(lines(text)[0]).toMatch(/^demo\.yaml:1:\d+: is nested more than 700 levels deep/)
+    expect(lines(text)[0]).toMatch(/^demo\.yaml:1:\d+: is nested more than 500 levels deep/)
   })
   test('more problems than are listed', () => {
     const fields = Array.from({ length: MAX_PROBLEMS + 7 }, (_, n) => `  field${n}: 1\n`).join('')

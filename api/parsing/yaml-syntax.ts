@@ -6,8 +6,8 @@ import { InputError, type Problem } from './errors.ts'
 export const MAX_INPUT_CHARS = 1_048_576
 /** This counts all documents of a file, also the empty ones and those that are not for Trellis. */
 export const MAX_YAML_DOCUMENTS = 2_000
-/** The composer is recursive, and overflows the stack at about 780 levels. */
-export const MAX_DEPTH = 700
+/** The YAML library is recursive, and overflows the stack when it writes a document of 700 levels. */
+export const MAX_DEPTH = 500
 export const MAX_KEYS = 30_000
 /** Only this many syntax errors of a document are reported, because later ones mostly follow from the first. */
 const MAX_SYNTAX_PROBLEMS = 3
