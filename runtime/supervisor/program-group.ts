@@ -14,6 +14,7 @@ import { sendToGroup } from '../../foundation/process/signals.ts'
 import type { FoundTracer } from '../../foundation/programs/native-program.ts'
 import { withNode } from '../../foundation/programs/node-command.ts'
 import { required } from '../../foundation/required.ts'
+import { alive } from '../../foundation/try-lock.ts'
 import { type AskTracer, tracerAt } from '../host/native.ts'
 import type { ChildOptions, NodeChild } from '../node-child.ts'
 import type { NodeProcess } from '../node-process.ts'
@@ -111,7 +112,12 @@ export class ProgramGroup implements NodeLife, NodeProcess {
   }
 
   get roots(): number[] {
-    return (this.#traced ? [this.#leader] : [...this.#children]).flatMap(child => child?.pid ?? [])
+    return (this.#traced ? [this.#leader] : [...this.#children]).flatMap(child => {
+      if (child?.pid === undefined) return []
+      // A program stays here after its exit while a daemon has its output open. Another process may then get its pid.
+      const hasExited = child.exitCode !== null || child.signalCode !== null
+      return hasExited && alive(child.pid) ? [] : child.pid
+    })
   }
 
   get isPaused(): boolean {
