@@ -2,6 +2,7 @@
 // cluster.
 
 import { type Command, Option } from 'commander'
+import { referencedValues } from '../../api/testnet/references.ts'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import { suggest } from '../../foundation/text/command-line.ts'
 import { readTestnetFile, renameTestnet } from '../../sdk/documents.ts'
@@ -102,7 +103,10 @@ async function up(named: string | undefined, options: UpOptions, terminal: Termi
       progress.clear()
       if (testnet.others) terminal.out(`${name}:`)
       terminal.out(nodeTable(access.nodes, { wide: false, columns: terminal.columns, paint: terminal.paint }))
-      const usage = [...accessLines(access, command`env ${name}`), ...(stored ? exposureLines(stored) : [])]
+      const usage = [
+        ...accessLines(access, command`env ${name}`, referencedValues(testnet)),
+        ...(stored ? exposureLines(stored) : []),
+      ]
       for (const line of [...(isSuspended ? [] : usage), ...notes]) terminal.err(line)
       if (local && nodeTroubles(name, access.nodes).length > 0) setExit(exitCode.failed)
     }

@@ -3,12 +3,17 @@
 import { environmentAt } from '../../api/access.ts'
 import type { TestnetStatus } from '../../api/cluster/status.ts'
 import { isService } from '../../api/testnet/roles.ts'
+import { Redactor } from '../../foundation/secrets/redaction.ts'
 import { shellLine } from '../../foundation/text/command-line.ts'
 import { oneLine } from '../../foundation/text/printable.ts'
 import { defaultNode, type TestnetAccess } from '../../sdk/model/access.ts'
 
-/** Returns a few lines that show one node and one account. They refer to `envCommand`, which prints all of them. */
-export function accessLines(access: TestnetAccess, envCommand: string): string[] {
+/**
+ * Returns a few lines that show one node and one account, without the user's `secrets`. They refer to `envCommand`,
+ * which prints everything.
+ */
+export function accessLines(access: TestnetAccess, envCommand: string, secrets: readonly string[] = []): string[] {
+  const redactor = secrets.length > 0 ? new Redactor(secrets) : undefined
   const { chainId, parameters, accounts } = access
   const node = defaultNode(access)
   const [account] = accounts
@@ -26,7 +31,7 @@ export function accessLines(access: TestnetAccess, envCommand: string): string[]
   const width = Math.max(...rows.map(([label]) => label.length))
   return [
     `applications use ${node?.name ?? 'it'} like this; ${envCommand} prints all nodes${account ? ' and accounts' : ''}`,
-    ...rows.map(([label, value]) => oneLine(`  ${label.padEnd(width)}  ${value}`)),
+    ...rows.map(([label, value]) => oneLine(`  ${label.padEnd(width)}  ${redactor?.text(value) ?? value}`)),
   ]
 }
 

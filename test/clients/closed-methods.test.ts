@@ -9,6 +9,7 @@ import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { $ } from 'zx'
+import { closedToPods } from '../../api/client/methods.ts'
 import { parseDocuments } from '../../api/parsing/parse.ts'
 import type { ClientName } from '../../api/testnet/protocols.ts'
 import { clients } from '../../clients/families/presets.ts'
@@ -90,9 +91,9 @@ async function start(name: ClientName | 'bitcoind', args: readonly string[] = []
   })
   return async (port: number): Promise<string> => {
     await expect.poll(() => isListening(host, port), patiently).toBe(true)
-    const { closedMethods = [], tls: files } = launch.filter!
+    const { tls: files, ...lists } = launch.filter!
     const tls = files && { certificate: join(home, files.certificate), key: join(home, files.key) }
-    const filter = createMethodFilter({ host, port, closedMethods, tls })
+    const filter = createMethodFilter({ ...lists, host, port, closedMethods: closedToPods(lists), tls, isInPod: true })
     await once(filter.listen({ host: '127.0.0.1', port: 0 }), 'listening')
     onTestFinished(() => void filter.close())
     return `127.0.0.1:${(filter.address() as AddressInfo).port}`

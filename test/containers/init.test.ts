@@ -86,15 +86,21 @@ describe.skipIf('missing' in programs)('the file that `init` writes', () => {
     expect(tested).toEqual(expect.arrayContaining(['fork', 'state', 'validators', 'durability', 'transactions']))
   })
 
-  test('is not written if the nodes end with an error, which it shows', async () => {
+  test('is not written if the nodes end with an error, which it shows without secrets', async () => {
     const cli = newCommandLine()
     const image = await testImage(own.engine, 'chain-debian')
     const services = {
-      node: { image, restart: 'on-failure', entrypoint: ['sh', '-c', 'echo the genesis is missing; exit 1'] },
+      node: {
+        image,
+        restart: 'on-failure',
+        entrypoint: ['sh', '-c', 'echo the genesis is missing for $MADE_UP_DSN; exit 1'],
+      },
       grafana: { image, entrypoint: ['node', '-e', 'require("net").createServer().listen(3000)'] },
     }
     cli.file('compose.yaml', JSON.stringify({ services }))
+    cli.file('.env', 'MADE_UP_DSN=made-up-4711-value')
     const { code, stderr } = await cli.run('init', '--from', 'compose.yaml', '--wait', '3s')
+    expect(stderr).not.toContain('4711')
     expect(stderr).toMatch(/no standard API answers, and node ended with an error.*the genesis is missing/s)
     expect(code).not.toBe(0)
   })
