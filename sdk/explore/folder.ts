@@ -1,13 +1,16 @@
 // Manages the folder of a search. It holds the state from which the search can resume, and a subfolder for each
 // failure.
+
 import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { newSearch, type SearchState } from '../../chaos/explore/state.ts'
+import { joinState, searchFormat, splitState } from '../../chaos/explore/stored.ts'
 import { findOf, type PlaceOfFailure } from '../../chaos/explore/summary.ts'
 import type { TrialRun } from '../../chaos/explore/trial.ts'
 import { testnetFor } from '../../chaos/faults/testnet-for.ts'
 import { findSummary } from '../../chaos/report/terminal/search-text.ts'
+import { NewerFormatError } from '../../foundation/stored-format.ts'
 import { trellis } from '../../foundation/text/command-line.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
 import { secretSeedOf } from '../../testnet/secrets.ts'
@@ -25,7 +28,6 @@ const SEARCH_STATE_FILE = 'search.json'
 const SUMMARY_FILE = 'summary.md'
 /** The folder of a find has the run in which it was found in this subfolder. */
 export const ORIGINAL_FOLDER = 'original'
-const STATE_VERSION = 7
 
 /** Matches the names that a search gives to its files and folders. */
 const OWN_NAME = /^(\d+-.+|unconfirmed|search\.json|coverage\.lcov)$/
@@ -34,10 +36,7 @@ const OWN_NAME = /^(\d+-.+|unconfirmed|search\.json|coverage\.lcov)$/
 export type SearchSubject = Readonly<Record<string, unknown>>
 
 interface StoredSearch {
-  readonly version: number
   readonly subject: SearchSubject
-  /** This is the checksum of `state`. */
-  readonly checksum: string
   readonly state: SearchState
 }
 
@@ -78,7 +77,7 @@ export class SearchFolder {
 
   /**
    * Returns the state to continue from, or that of a new search.
-   * @throws UsageError if the search would overwrite files, or differs from the one that it resumes
+   * @throws NewerFormatError, or UsageError if the search would overwrite files, or differs from the one that it resumes
    */
   open(seed: string): SearchState {
     const otherFolderFix = 'name another folder with --out'
@@ -86,10 +85,7 @@ export class SearchFolder {
     if (!stored) {
       const other = readdirSync(this.#path).find(name => OWN_NAME.test(name))
       if (other === undefined) return newSearch(seed)
-      throw new UsageError(
-        `${join(this.#path, other)} is damaged, or no search of this version of Trellis wrote it`,
-        otherFolderFix,
-      )
+      throw new UsageError(`${join(this.#path, other)} is damaged, or no search of Trellis wrote it`, otherFolderFix)
     }
     checkOutputs([{ option: 'the search', kind: 'coverage', file: join(this.#path, runFiles.coverage) }])
     const { state, subject } = this.#secrets.restore(stored)
@@ -123,8 +119,8 @@ export class SearchFolder {
     const inside: PlaceOfFailure = folder => ({ folder, command: this.#commandIn('.') })
     for (const find of state.finds)
       this.#write(join(find.name, SUMMARY_FILE), findSummary(findOf(find, state.finds, inside)))
-    const hidden = this.#secrets.hide({ subject: this.#subject, state })
-    const stored: StoredSearch = { version: STATE_VERSION, checksum: hashOf(hidden.state), ...hidden }
+    const hidden = this.#secrets.hide({ subject: this.#subject, state: splitState(state) })
+    const stored = searchFormat.stamp({ checksum: hashOf(hidden.state), ...hidden })
     this.#write(SEARCH_STATE_FILE, JSON.stringify(stored))
     const names = failuresIn(state)
     for (const name of this.#names) if (!names.includes(name)) this.#removeFolder(name)
@@ -232,14 +228,16 @@ export class SearchFolder {
   }
 }
 
-/** Reads the state file. Returns undefined if it is missing, damaged, or from another version. */
+/** Reads the state file. Returns undefined if it is missing or damaged. @throws NewerFormatError */
 function readStored(file: string): StoredSearch | undefined {
   try {
-    const stored = JSON.parse(readFileSync(file, 'utf8')) as StoredSearch
-    const isInside = (name: string): boolean => /^([a-z0-9-]+\/)?[a-z0-9-]+$/.test(name)
-    const isWhole = stored.version === STATE_VERSION && stored.checksum === hashOf(stored.state)
-    return isWhole && failuresIn(stored.state).every(isInside) ? stored : undefined
-  } catch {
+    const stored = JSON.parse(readFileSync(file, 'utf8'))
+    const isWhole = stored.checksum === hashOf(stored.state ?? null)
+    const opened = searchFormat.open(stored, file) as { subject: SearchSubject; state: unknown }
+    const state = isWhole ? joinState(opened.state) : undefined
+    return state && { subject: opened.subject, state }
+  } catch (error) {
+    if (error instanceof NewerFormatError) throw error
     return undefined
   }
 }

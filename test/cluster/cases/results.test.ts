@@ -68,7 +68,7 @@ describe.skipIf(notInstallable)('the store of results', () => {
       const report = JSON.parse(await printed('cat search/report.json')) as SearchReport
       expect(report.seed, log).toBe('job')
       // The search learns what it has injected from the record, which only the store has.
-      expect(JSON.parse(await printed('cat search/found/search.json')).state.injected, log).toEqual(['partition'])
+      expect(JSON.parse(await printed('cat search/found/search.json')).state.core.injected, log).toEqual(['partition'])
       const left = (await list(testnetKind, space.name)).map(testnet => testnet.metadata.name)
       expect(left.filter(name => name.startsWith('small'))).toEqual([])
     },
