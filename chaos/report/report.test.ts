@@ -66,7 +66,7 @@ test('colour adds escape codes and nothing else, and lines keep to the width', (
 })
 
 test('JSON reads back', () => {
-  expect(JSON.parse(verdictJson(failing()))).toEqual({ version: 1, writtenBy: {}, ...failing() })
+  expect(JSON.parse(verdictJson(failing()))).toEqual({ version: 2, writtenBy: {}, ...failing() })
   expect(parseRunRecord(runJson(healthyRun()))).toEqual(healthyRun())
 })
 

@@ -6,7 +6,6 @@ import { timeJumpsSchema } from '../../api/control/time-jumps.ts'
 import { siteTexts } from '../../api/sites.ts'
 import { MAX_TESTNETS } from '../../api/testnet/bridge.ts'
 import { seedOf, type Testnet, testnetSchema } from '../../api/testnet/testnet.ts'
-import { StoredFormat } from '../../foundation/stored-format.ts'
 import { CHAIN_ID_ANNOTATION, chainIdOf } from '../../testnet/configs/genesis.ts'
 import { siteOf } from '../../testnet/experiments/abilities.ts'
 import { chainDifference } from '../../testnet/same-chain.ts'
@@ -16,9 +15,6 @@ const MAX_SAVED_NODES = 10_000
 
 /** The data of a testnet's containers lie beside those of its nodes, under a name that no node can have. */
 export const ENGINE_DATA = '_engine'
-
-/** The version stands for the whole archive. A step gets the manifest, with its `others`. */
-export const savedFormat = new StoredFormat({ name: 'saved testnet' })
 
 const partSchema = z.object({
   testnet: testnetSchema,

@@ -7,6 +7,7 @@ import { z } from 'zod'
 import type { Coverage } from '../../api/observing/coverage.ts'
 import { formatLog, type LogLine, parseLog } from '../../api/observing/log-line.ts'
 import type { ThreadDump } from '../../api/observing/thread-dump.ts'
+import { resultFormat } from '../../api/results/format.ts'
 import type { Verdict } from '../../api/results/verdict.ts'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
@@ -151,12 +152,11 @@ const storedVerdictSchema = z.looseObject({
   findings: z.array(z.object({}).loose()),
 })
 
-/** Returns the verdict in a folder; undefined when it has none that can be read. */
+/** Returns the verdict in a folder; undefined when it has none that can be read (stored-run.ts says why). */
 export function readRunVerdict(folder: string): Verdict | undefined {
   try {
-    return storedVerdictSchema.parse(
-      JSON.parse(readFileSync(join(folder, runFiles.verdict), 'utf8')),
-    ) as unknown as Verdict
+    const stored = resultFormat.open(JSON.parse(readFileSync(join(folder, runFiles.verdict), 'utf8')))
+    return storedVerdictSchema.parse(stored) as unknown as Verdict
   } catch {
     return undefined
   }

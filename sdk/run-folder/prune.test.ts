@@ -44,6 +44,18 @@ function changeWriter(folder: string, change: object): void {
 
 const left = (): string[] => pastRuns(temporary.root).map(({ name }) => name.slice(16))
 
+test.each([
+  ['verdict.json', '{"version":99,"experiment":"later","testnet":"net","result":"passed","reason":"","findings":[]}'],
+  ['journal.jsonl', '{"line":1,"kind":"run","record":{"version":99}}\n'],
+])('a run whose %s is from a newer release stays', (file, text) => {
+  const folder = leave('later', 'passed')
+  writeFileSync(join(folder, file), text)
+  markFolder(folder, ['experiment.yaml', 'verdict.json', file])
+  leave('present', 'passed')
+  pruneRunFolders(temporary.root, leave('own', 'passed'), now, NOTHING)
+  expect(left()).toEqual(['own', 'later'])
+})
+
 test('passes and inconclusive runs push out only their like, and no count limits the failures', () => {
   for (const name of ['x', 'y', 'z']) leave(name, 'failed')
   for (const name of ['a', 'b', 'c']) leave(name, 'inconclusive')

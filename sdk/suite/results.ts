@@ -4,6 +4,7 @@
 import { existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { z } from 'zod'
+import { resultFormat } from '../../api/results/format.ts'
 import type { SuiteResult } from '../../api/results/verdict.ts'
 import { compare } from '../../chaos/report/comparison.ts'
 import { comparisonMarkdown } from '../../chaos/report/formats/comparison-markdown.ts'
@@ -19,6 +20,7 @@ import { isBeingWritten, markFolder, sizeIfUnchanged } from '../run-folder/mark.
 import { deleteFolder } from '../run-folder/prune.ts'
 import { createRunFolder, datedNamesIn } from '../run-folder/store.ts'
 import { shownPath } from '../shown-path.ts'
+import { isOfNewerRelease } from '../stored-header.ts'
 
 const SUITES_FOLDER = 'suites'
 const KEPT_SUITES = 20
@@ -64,7 +66,7 @@ export const createSuiteFolder = (runsFolder: string, name: string): string =>
  */
 export function pruneSuiteFolders(runsFolder: string): string | undefined {
   const deleted = pastSuites(runsFolder)
-    .filter(folder => sizeIfUnchanged(folder) !== undefined)
+    .filter(folder => sizeIfUnchanged(folder) !== undefined && !isOfNewerRelease(resultFileOf(folder), resultFormat))
     .slice(KEPT_SUITES)
     .filter(folder => !isBeingWritten(folder) && deleteFolder(folder))
   if (deleted.length === 0) return undefined
@@ -118,7 +120,10 @@ const suiteResultSchema = z.looseObject({
 export const resultFileOf = (path: string): string =>
   statIfPossible(path)?.isDirectory() ? join(path, suiteFiles.reportJson.name) : path
 
-/** Reads what `--report-json` wrote for several runs, or the folder of a suite. @throws UsageError */
+/**
+ * Reads what `--report-json` wrote for several runs, or the folder of a suite.
+ * @throws UsageError or NewerFormatError
+ */
 export function readSuiteResult(path: string): SuiteResult {
   const fix = 'name a file that `chaos run --report-json` wrote for several runs, or the folder of a suite'
   const file = resultFileOf(path)
@@ -131,6 +136,7 @@ export function readSuiteResult(path: string): SuiteResult {
   } catch (error) {
     throw new UsageError(`${file} cannot be read: ${(error as Error).message}`, fix)
   }
+  parsed = resultFormat.open(parsed, file)
   const { error } = suiteResultSchema.safeParse(parsed)
   const [issue] = error?.issues ?? []
   if (issue)
