@@ -129,6 +129,8 @@ export interface StepListener {
   update(text: string): void
   /** Prints a line that later updates do not erase. */
   line(text: string): void
+  /** Takes a line that even a caller which prints nothing must pass on. By default, `line` gets it. */
+  warn?(text: string): void
 }
 
 /**

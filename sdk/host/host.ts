@@ -39,7 +39,6 @@ import { readRunLogs, readRunScene, runFiles, shownScene } from '../run-folder/f
 import type { KeptEvidence } from '../run-folder/keeper.ts'
 import { simulatedDriver } from '../simulated/driver.ts'
 import { withRandomSuffix } from '../testnet-copies.ts'
-import type { WarningListener } from '../warn.ts'
 import { FunctionWorkload } from './function-workload.ts'
 import { checkArguments, hostSettingsSchema, readHostInput, readSingleRun } from './inputs.ts'
 import { ScriptedRun, type SingleRun } from './scripted-run.ts'
@@ -75,7 +74,7 @@ export class LibraryHost implements Handlers {
   readonly #workloads = new Map<number | undefined, FunctionWorkload>()
   readonly #running = new Set<AbortController>()
   /** The library prints nothing, so this passes on only warnings. */
-  readonly #progress: WarningListener
+  readonly #progress: StepListener
 
   constructor(warn: (text: string) => void) {
     this.#progress = { ...silent, warn }
