@@ -3,7 +3,7 @@
 
 import { renameSync } from 'node:fs'
 import { join } from 'node:path'
-import { byteText, plural } from '../../foundation/text/format.ts'
+import { plural } from '../../foundation/text/format.ts'
 import { listed } from '../../foundation/text/listed.ts'
 import { sizeOf } from '../../local/state/log-file.ts'
 import { draftOf } from '../../local/state/temporary.ts'
@@ -42,7 +42,7 @@ export function pruneRunFolders(root: string, spared: string, now: number, kept 
   const counts = [...Map.groupBy(deleted, ({ result }) => result)].map(([result, { length }]) =>
     plural(length, `old ${result} run`),
   )
-  const limits = `${byteText(kept.bytes)}, and ${kept.ofEachResult} runs of each result other than failed`
+  const limits = `${kept.bytes / 1024 ** 3} GiB, and ${kept.ofEachResult} runs of each result other than failed`
   return `deleted ${listed(counts)} in ${shownPath(root)}, which keeps ${limits}; rename a folder to keep it`
 }
 
