@@ -18,15 +18,7 @@ import { recordedEngine } from '../state/record.ts'
 import { engineFolder, removalOptions } from '../state/state-folder.ts'
 import { type ArchiveTerms, putAddedFiles, storeAddedFiles, storeArchive } from './added-files.ts'
 import { type Engine, unlessMissing } from './engine.ts'
-import {
-  hasLabels,
-  labelFilters,
-  NODE_OF_CONTAINER_LABEL,
-  OWNER_LABEL,
-  ofOwner,
-  ownedLabels,
-  removeContainer,
-} from './labels.ts'
+import { NODE_OF_CONTAINER_LABEL, OWNER_LABEL, ofOwner, ownContainers, ownedLabels, removeContainer } from './labels.ts'
 import { originalFile } from './original-folder.ts'
 import { connectEngineOf, engineFailure } from './testnet-engine.ts'
 import { fillVolume, readVolume, TestnetVolumes } from './volumes.ts'
@@ -74,11 +66,9 @@ const volumesIn = (kept: string): string => join(kept, 'volumes')
 async function nodeContainers({ engine: { docker }, labels }: TestnetInEngine, name?: string) {
   const owner = ofOwner(required(labels[OWNER_LABEL], 'the label of the owner'))
   const wanted = { ...owner, ...(name && { [NODE_OF_CONTAINER_LABEL]: name }) }
-  const listed = await docker.listContainers({ all: true, filters: labelFilters(wanted) })
-  return listed.flatMap(({ Id, Labels, State }) => {
+  return (await ownContainers(docker, wanted)).flatMap(({ Id, Labels, State }) => {
     const node = Labels[NODE_OF_CONTAINER_LABEL]
-    const isWanted = node && hasLabels(wanted, Labels) && State !== 'removing'
-    return isWanted ? { node, container: docker.getContainer(Id) } : []
+    return node && State !== 'removing' ? { node, container: docker.getContainer(Id) } : []
   })
 }
 

@@ -2,7 +2,9 @@
 // lacks them.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type Dockerode from 'dockerode'
+import { TOOLS_FOLDER } from '../../api/cluster/pod-layout.ts'
 import { required } from '../../foundation/required.ts'
+import { unlessMissing } from './engine.ts'
 
 export const OWNER_LABEL = 'trellis.dev/owner'
 export const TESTNET_OF_OWNER_LABEL = 'trellis.dev/testnet'
@@ -39,6 +41,22 @@ export function labelFilters(labels: Labels): { label: string[] } {
 export const hasLabels = (labels: Labels, its: Labels | undefined): boolean =>
   Object.entries(labels).every(([key, value]) => its?.[key] === value)
 
+/**
+ * Returns the containers to which Trellis has given these labels. A container that the user starts from a
+ * `docker commit` of a node has them too, but from its image, and it lacks the node's mount of the tools.
+ */
+export async function ownContainers(docker: Dockerode, labels: Labels): Promise<Dockerode.ContainerInfo[]> {
+  const own: Dockerode.ContainerInfo[] = []
+  for (const each of await docker.listContainers({ all: true, filters: labelFilters(labels) })) {
+    if (!hasLabels(labels, each.Labels)) continue
+    const hasTools = each.Mounts?.some(({ Destination }) => Destination === TOOLS_FOLDER)
+    const isInDoubt = NODE_OF_CONTAINER_LABEL in each.Labels && !hasTools
+    const image = isInDoubt ? await unlessMissing(docker.getImage(each.ImageID).inspect()) : undefined
+    if (!hasLabels(labels, image?.Config.Labels)) own.push(each)
+  }
+  return own
+}
+
 /** Returns whether the engine has chosen this name of a volume. */
 export const isAnonymous = (volume = ''): boolean => /^[0-9a-f]{64}$/.test(volume)
 
@@ -66,13 +84,13 @@ export async function removeOwned(
     const note = (error: { statusCode?: number }) => error.statusCode === 404 || errors.push(error)
     const removeAll = (ids: string[], remove: (id: string) => Promise<unknown>) =>
       Promise.all(ids.filter(id => !except.includes(id)).map(id => remove(id).catch(note)))
-    const listed = await docker.listContainers({ all: true, filters }).catch(error => {
+    const listed = await ownContainers(docker, labels).catch(error => {
       // Podman can fail while it removes a container.
       if (error.statusCode !== 500) throw error
       errors.push(error)
       return []
     })
-    const containers = listed.flatMap(({ Id, Labels }) => (hasLabels(labels, Labels) ? Id : []))
+    const containers = listed.map(({ Id }) => Id)
     await removeAll(containers, id => removeContainer(docker.getContainer(id)))
     const networks = (await docker.listNetworks({ filters })).flatMap(({ Id, Labels }) =>
       hasLabels(labels, Labels) ? Id : [],

@@ -14,7 +14,7 @@ import { EngineAgent } from '../../local/containers/agent.ts'
 import { containerExec } from '../../local/containers/attached/exec.ts'
 import type { Engine } from '../../local/containers/engine.ts'
 import { putFiles } from '../../local/containers/files.ts'
-import { ofOwner, ownedLabels, removeOwned } from '../../local/containers/labels.ts'
+import { NODE_OF_CONTAINER_LABEL, ofOwner, ownedLabels, removeOwned } from '../../local/containers/labels.ts'
 import { ensureImage, followImageJob } from '../../local/containers/pull.ts'
 import { toolkitImage } from '../../local/containers/toolkit.ts'
 import type { NodeRecord } from '../../local/state/record.ts'
@@ -95,6 +95,17 @@ describe.skipIf('missing' in programs)(kind, { timeout }, () => {
     expect(await docker.listContainers({ all: true })).toEqual([])
     expect((await docker.listVolumes()).Volumes).toMatchObject([{ Name: 'theirs' }])
     expect((await docker.listNetworks()).map(({ Name }) => Name)).not.toContain('ours')
+  })
+
+  test("leaves a container of the user that has a node's labels from its image", async () => {
+    const { docker } = engine
+    const Labels = { ...ownedLabels('committed', 'test'), [NODE_OF_CONTAINER_LABEL]: 'node' }
+    const node = await docker.createContainer({ Image: await testImage(engine, 'busybox'), Labels })
+    await node.commit({ repo: 'localhost/committed', tag: '1' })
+    const theirs = await docker.createContainer({ Image: 'localhost/committed:1' })
+    await removeOwned(engine, ofOwner('committed'))
+    expect(await docker.listContainers({ all: true })).toMatchObject([{ Id: theirs.id, Labels }])
+    await theirs.remove()
   })
 
   test('makes the toolkit once, and any user can run its programs', async () => {

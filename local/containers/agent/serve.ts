@@ -15,7 +15,7 @@ import { connectRpc } from '../../../foundation/rpc/connection.ts'
 import { type MachineLine, startMachineLine } from '../../../runtime/network/delay-line/pod-delays.ts'
 import type { NodeHold } from '../../../runtime/supervisor/hold.ts'
 import type { LinkedTestnet, Links } from '../../network/links.ts'
-import { labelFilters, ofOwner, removeOwned } from '../labels.ts'
+import { ofOwner, ownContainers, removeOwned } from '../labels.ts'
 import { containerHold } from './holds.ts'
 import { enterNetwork } from './network.ts'
 import {
@@ -157,7 +157,7 @@ const ownContainer = await self
 for (let sweep = 0, quiet = 0; ownContainer && sweep < SWEEPS.max && quiet < (hasTools ? SWEEPS.quiet : 2); sweep++) {
   if (sweep > 0) await pause(SWEEPS.pauseMs)
   try {
-    const found = await docker.listContainers({ all: true, filters: labelFilters(ofOwner(owner)) })
+    const found = await ownContainers(docker, ofOwner(owner))
     quiet = (await releaseAll()) && found.length === 1 ? quiet + 1 : 0
     // The engine itself removes this container and its volume when this process ends.
     await removeOwned({ docker }, ofOwner(owner), {
