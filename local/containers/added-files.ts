@@ -145,19 +145,3 @@ export async function putAddedFiles(container: Dockerode.Container, store: strin
   }
   writeFileWhole(holderFile(store), container.id)
 }
-
-/** Replaces a container and carries its added files over. `replace` gets the old container, and returns the new id. */
-export async function withAddedFiles(
-  { engine: { docker }, folder }: { readonly engine: { readonly docker: Dockerode }; readonly folder: string },
-  name: string,
-  replace: (old?: Dockerode.Container) => Promise<string>,
-): Promise<string> {
-  const before = await unlessMissing(docker.getContainer(name).inspect())
-  if (!before || before.State.Status === 'removing') return await replace()
-  const old = docker.getContainer(before.Id)
-  const store = join(folder, 'engine/added', before.Config.Labels['trellis.dev/node'] ?? name)
-  await storeAddedFiles(old, store)
-  const created = docker.getContainer(await replace(old))
-  await putAddedFiles(created, store)
-  return created.id
-}

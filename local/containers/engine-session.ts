@@ -9,7 +9,7 @@ import { recordedEngine } from '../state/record.ts'
 import type { GateTerms } from './agent/protocol.ts'
 import { EngineAgent, type EngineAgentOptions, type EngineEventDetails } from './agent.ts'
 import type { Engine } from './engine.ts'
-import { importVolumes, keepAddedFiles, returnAddedFiles } from './kept-data.ts'
+import { importVolumes, keepAddedFiles } from './kept-data.ts'
 import { type Labels, ownedLabels } from './labels.ts'
 import { findOriginal, markAsOriginal } from './original-folder.ts'
 import { connectEngineOf, removeFromEngine } from './testnet-engine.ts'
@@ -79,11 +79,6 @@ export class EngineSession {
       onEvent: (...event) => this.events.emit('container', ...event),
     })
     if (record.restored) await importVolumes(this)
-  }
-
-  /** Gives the new containers the files that their predecessors had outside their volumes. */
-  returnAddedFiles(): Promise<void> {
-    return returnAddedFiles(this)
   }
 
   /** Resolves when the node's rules are installed in this container. */

@@ -1,16 +1,19 @@
 // @module-tag full
 // @module-tag judging
 // A testnet of images in real Docker, from its start to its removal. The tests share it, in this order.
+import { cpSync, existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { DATA_DIR } from '../../api/cluster/pod-layout.ts'
 import { crashesOf } from '../../api/observing/node-exit.ts'
 import type { Verdict } from '../../api/results/verdict.ts'
 import { isDisturbance } from '../../chaos/history/nodes/interruptions.ts'
+import { readSmallFile } from '../../local/containers/files.ts'
 import { readRecord } from '../../local/state/record.ts'
 import { exampleOf } from '../guide-examples.ts'
 import { type CommandLine, commandLine, experimentYaml } from '../local/command-line.ts'
 import { enginePrograms, startEngine, type TestEngine } from './engines.ts'
-import { testImage } from './images.ts'
+import { testImage, withVolumes } from './images.ts'
 import { cometBlock, FILL_MEMORY, startIn } from './nodes.ts'
 
 const programs = await enginePrograms()
@@ -60,19 +63,23 @@ describe.skipIf('missing' in programs)('a testnet of images', () => {
     expect(stderr).toContain('the image localhost/none:1 cannot be pulled')
   })
 
-  test('passes a power loss, and another image during a partition', async () => {
+  test('passes a power loss, and another image during a partition, which neither hides nor loses files', async () => {
+    const other = await withVolumes(own.engine, empty, [`${DATA_DIR}/data`])
+    // The other image lacks this folder.
+    await startIn(containerOf(0), 'echo mine >/home/chain/note')
     const { stdout, stderr } = await cli.run(
       ...runOf(
         '{ name: outage, duration: 1s, powerLoss: {}, select: { names: [empty-0] } }',
         '{ name: cut, at: 5s, duration: 7s, partition: { shape: halves } }',
         // Its user has a name, which the other image does not know.
-        `{ name: swap, at: 6s, replace: { image: '${empty}' }, select: { names: [alpine-0] } }`,
+        `{ name: swap, at: 6s, replace: { image: '${other}' }, select: { names: [alpine-0] } }`,
       ),
     )
     const { result, reason, images }: Verdict = JSON.parse(stdout || '{}')
     expect(result, reason ?? stderr).toBe('passed')
-    const { Id: digest } = await own.engine.docker.getImage(empty).inspect()
-    expect(images).toContainEqual({ image: empty, digest, users: ['alpine-0', 'empty-0'] })
+    const { Id: digest } = await own.engine.docker.getImage(other).inspect()
+    expect(images).toContainEqual({ image: other, digest, users: ['alpine-0'] })
+    expect(await readSmallFile(own.engine, containerOf(0).id, '/home/chain/note')).toBe('mine\n')
     expect((await containerOf(0).inspect()).Config.Image).toBe(alpine)
   })
 
@@ -105,6 +112,38 @@ describe.skipIf('missing' in programs)('a testnet of images', () => {
       await expect.poll(() => cometBlock(node, height + 2), soon).toBeDefined()
     }
     await cli.run('down', 'copy')
+  })
+
+  test('is not harmed by a testnet of the same name in another state root, or by a copy of its own', async () => {
+    const { docker } = own.engine
+    await cli.run('down', 'net', '--keep-data')
+    const volumes = async () => (await docker.listVolumes()).Volumes.map(({ Name }) => Name).sort()
+    const before = await volumes()
+    const other = commandLine(own.env)
+    onTestFinished(other.remove)
+    cpSync(cli.home, other.home, { recursive: true })
+    await expect(other.up(testnetOf(alpine, empty))).rejects.toThrow(`is a copy of ${join(cli.home, 'net')}`)
+    expect(await other.run('down', 'net')).toMatchObject({ code: 0 })
+    expect(await volumes()).toEqual(before)
+
+    await cli.up(testnetOf(alpine, empty))
+    const running = await volumes()
+    await other.up(testnetOf(alpine, empty))
+    expect(await other.run('down', 'net')).toMatchObject({ code: 0 })
+    expect(await volumes()).toEqual(running)
+    expect(record().nodes.map(({ state }) => state)).toEqual(['ready', 'ready'])
+  })
+
+  test('keeps nothing of a start from a saved file that `down --keep-data` interrupts', async () => {
+    const { docker } = own.engine
+    const filters = { label: ['trellis.dev/testnet=copy'] }
+    const volumes = async () => (await docker.listVolumes({ filters })).Volumes ?? []
+    const up = cli.start(['up', '-d', '--from', 'net.tgz', '--name', 'copy'])
+    await expect.poll(async () => (await volumes()).length, soon).toBeGreaterThan(1)
+    await cli.run('down', 'copy', '--keep-data')
+    expect((await up.ended).code).not.toBe(0)
+    expect([await volumes(), await docker.listContainers({ all: true, filters })]).toEqual([[], []])
+    expect(existsSync(join(cli.home, 'copy'))).toBe(false)
   })
 
   test('is removed completely after its supervisor was killed', async () => {

@@ -46,9 +46,14 @@ export const dataPathsOf = ({ group }: NodePlacement, { Volumes }: ImageConfig):
 
 /**
  * Returns the options, the volumes and the files for the node's container, or for the container of one of its further
- * processes. If the node runs another image, `image` must have the volumes of its own.
+ * processes. If the node runs another image, `image` must have the volumes of its own, and `declared` those of the other.
  */
-export function planContainer(node: NodePlacement, image: ImageConfig, process?: string) {
+export function planContainer(
+  node: NodePlacement,
+  image: ImageConfig,
+  terms: { process?: string; declared?: string[] },
+) {
+  const { process, declared = [] } = terms
   const { spec, group, stopTimeoutMs } = node
   const pod = mergePodOptions(spec.defaults.pod, group.pod)
   const { runAsUser, runAsGroup, fsGroup } = pod.securityContext ?? {}
@@ -95,11 +100,13 @@ export function planContainer(node: NodePlacement, image: ImageConfig, process?:
       ...(limitBytes && { Memory: limitBytes, MemorySwap: limitBytes }),
     },
   }
+  const passing = declared.filter(path => !paths.some(own => `${path}/`.startsWith(`${own}/`)))
   const scripts = scriptsOf(spec, group.name)
   const files: ContainerFile[] = [
     // Like an empty volume of a pod, these are open to any user. A volume of the image has the owner that the image
     // gave it.
     ...paths.flatMap(path => (runAsUser === undefined && image.Volumes?.[path] ? [] : { path, mode: 0o777 })),
+    ...(runAsUser === undefined ? [] : passing.map(path => ({ path, mode: 0o777 }))),
     ...scripts.map(({ path, text = '', executable }) => ({
       path: `${SCRIPTS_FOLDER}/${scriptPlace(scripts, path)}`,
       content: text,

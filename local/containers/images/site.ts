@@ -35,14 +35,14 @@ import type { NodeRecord } from '../../state/record.ts'
 import { recordedEngine } from '../../state/record.ts'
 import { nodeConfigFile, nodeDataFolder, writeFileWhole } from '../../state/state-folder.ts'
 import type { NodeReports, SupervisedHandle } from '../../supervisor/node-handle.ts'
-import { withAddedFiles } from '../added-files.ts'
 import { ContainerHandle } from '../container-handle.ts'
-import { unlessMissing } from '../engine.ts'
 import { EngineSession } from '../engine-session.ts'
 import { type ContainerFile, putFiles } from '../files.ts'
+import { retireContainer, returnAddedFiles } from '../kept-data.ts'
 import { NODE_OF_CONTAINER_LABEL } from '../labels.ts'
 import { ensureImage } from '../pull.ts'
 import { engineFailure } from '../testnet-engine.ts'
+import { mountsWithin } from '../volumes.ts'
 import { CONTAINER_CONFIG, dataPathsOf, type NodePlacement, planContainer } from './container.ts'
 import { createNodeNetwork } from './network.ts'
 
@@ -50,6 +50,8 @@ const MAX_CREATING = 8
 const SETUP_POLL_MS = 100
 
 type Config = Partial<SidecarConfig>
+
+const volumeKey = (node: string, path: string): string => node + path.replace(/[^\w-]/g, '.')
 
 /** Creates a network for the testnet, and a container with volumes for each node. */
 export class ImageSite implements NodeSite {
@@ -138,7 +140,6 @@ export class ImageSite implements NodeSite {
       }
     })
     if (failure) throw failure
-    await this.#session.returnAddedFiles()
     if (record.regionLinks) await this.#session.agent.linkRegions(record)
   }
 
@@ -195,7 +196,7 @@ export class ImageSite implements NodeSite {
       stopTimeoutMs,
       imageUser,
       toolsVolume: agent.toolsVolume,
-      volumeAt: path => volumes.nameOf(name + path.replace(/[^\w-]/g, '.')),
+      volumeAt: path => volumes.nameOf(volumeKey(name, path)),
     }
   }
 
@@ -203,8 +204,7 @@ export class ImageSite implements NodeSite {
   async #createNode(node: NodeRecord, build?: OtherBuild): Promise<string> {
     const place = await this.#placementOf(node)
     // Podman removes no container while others use its namespaces.
-    for (const { name } of processImages(place.group))
-      await unlessMissing(this.#session.engine.docker.getContainer(`${place.name}.${name}`).remove({ force: true }))
+    for (const { name } of processImages(place.group)) await retireContainer(this.#session, `${node.name}.${name}`)
     const ownName = required(groupImage(place.spec, place.group), 'the image of node', node.name)
     const ownImage = (await ensureImage(this.#session.engine, ownName)).Config
     const Image =
@@ -221,13 +221,16 @@ export class ImageSite implements NodeSite {
     }
     const content = nodeConfigText({ ...config, ...own })
     writeFileWhole(nodeConfigFile(this.#options.folder, node.name), content)
-    // The node's data stay where they are, also under an image that does not declare their volumes.
-    const plan = planContainer(place, { ...image, Volumes: { ...ownImage.Volumes, ...image.Volumes } })
+    const declared = Object.keys(image.Volumes ?? {})
+    // The node's data stay where they are, also under an image that declares other volumes.
+    const plan = planContainer(place, { ...image, Volumes: ownImage.Volumes }, { declared })
+    const mounts = plan.volumes.map(({ path }) => ({ target: path, place: volumeKey(node.name, path) }))
+    for (const inner of mountsWithin(declared, mounts))
+      plan.options.HostConfig?.Binds?.push(`${await this.#session.volumes.folderAt(inner.place)}:${inner.target}`)
     plan.files.push({ path: CONTAINER_CONFIG, content }, ...this.#setupFiles())
-    return await this.#create(plan, {
+    return await this.#create(node.name, plan, {
       Image,
       Hostname: node.name,
-      Labels: { [NODE_OF_CONTAINER_LABEL]: node.name },
       HostConfig: { NetworkMode: this.#network, Sysctls: { 'net.ipv4.ip_unprivileged_port_start': '0' } },
       NetworkingConfig: {
         EndpointsConfig: { [this.#network]: { IPAMConfig: { IPv4Address: this.#hostOf(node.name) } } },
@@ -243,9 +246,10 @@ export class ImageSite implements NodeSite {
     const place = await this.#placementOf(node)
     const { engine, signal } = this.#session
     const started = processImages(place.group).map(async ({ name, image: Image }) => {
-      const plan = planContainer(place, (await ensureImage(engine, Image)).Config, name)
+      const plan = planContainer(place, (await ensureImage(engine, Image)).Config, { process: name })
       const HostConfig = { NetworkMode: `container:${id}`, PidMode: `container:${id}` }
-      const container = engine.docker.getContainer(await this.#create(plan, { Image, HostConfig }))
+      const created = await this.#create(`${node.name}.${name}`, plan, { Image, HostConfig })
+      const container = engine.docker.getContainer(created)
       await container.start()
       void Promise.allSettled([
         container.wait({ abortSignal: signal }).then(() => engine.docker.getContainer(id).kill()),
@@ -256,25 +260,23 @@ export class ImageSite implements NodeSite {
   }
 
   /**
-   * Creates a container, and returns its id. It replaces a container of the same name, and takes over the files that
-   * the old container has added outside its volumes.
+   * Creates the container of a node or of a further process, and returns its id. It replaces an earlier one, and takes
+   * over the files that this has added outside its volumes.
    */
-  async #create({ options, volumes, files }: ReturnType<typeof planContainer>, more: ContainerCreateOptions) {
-    const { engine, labels: Labels } = this.#session
-    const { docker } = engine
-    await Promise.all(volumes.map(({ name: Name }) => docker.createVolume({ Name, Labels })))
-    return await withAddedFiles(this.#session, required(options.name, 'the name of the container'), async old => {
-      await old?.remove({ force: true })
-      const HostConfig = { ...options.HostConfig, ...more.HostConfig }
-      const created = await docker.createContainer({
-        ...options,
-        ...more,
-        HostConfig,
-        Labels: { ...Labels, ...more.Labels },
-      })
-      await putFiles(engine, created.id, '/', files)
-      return created.id
+  async #create(name: string, plan: ReturnType<typeof planContainer>, more: ContainerCreateOptions): Promise<string> {
+    const { options, volumes, files } = plan
+    const { engine, labels } = this.#session
+    await Promise.all(volumes.map(({ name: Name }) => engine.docker.createVolume({ Name, Labels: labels })))
+    await retireContainer(this.#session, name)
+    const { id } = await engine.docker.createContainer({
+      ...options,
+      ...more,
+      HostConfig: { ...options.HostConfig, ...more.HostConfig },
+      Labels: { ...labels, [NODE_OF_CONTAINER_LABEL]: name },
     })
+    await putFiles(engine, id, '/', files)
+    await returnAddedFiles(this.#session, name)
+    return id
   }
 
   #setupFiles(): ContainerFile[] {
