@@ -10,6 +10,7 @@ import type { IncomingMessage } from 'node:http'
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type Dockerode from 'dockerode'
+import { TOOLS_FOLDER } from '../../api/cluster/pod-layout.ts'
 import { readJson, removalOptions, writeFileWhole } from '../state/state-folder.ts'
 import { unlessMissing } from './engine.ts'
 import { tarOf } from './files.ts'
@@ -101,9 +102,9 @@ export async function storeAddedFiles(container: Dockerode.Container, store: str
   // Without changes the engine answers `null`, which its client returns as bytes.
   const answer: unknown = await container.changes()
   const changes: Change[] = Array.isArray(answer) ? answer : []
-  // A volume that only another image declares has no name, and goes with the container.
-  const { passing = [], lasting = [] } = Object.groupBy(Mounts, ({ Name }) =>
-    isAnonymous(Name) ? 'passing' : 'lasting',
+  // A volume that only another image declares has no name, and goes with the container. The tools have none either.
+  const { passing = [], lasting = [] } = Object.groupBy(Mounts, ({ Name, Destination }) =>
+    isAnonymous(Name) && Destination !== TOOLS_FOLDER ? 'passing' : 'lasting',
   )
   const targetsOf = (mounts: typeof Mounts) => mounts.map(({ Destination }) => Destination.replace(/\/+$/, ''))
   const rewritten = await rewrittenFiles(container, changes, Date.parse(Created))
