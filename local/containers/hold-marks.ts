@@ -9,7 +9,8 @@ import { unlessMissing } from './engine.ts'
 import { hasLabels, type Labels, labelFilters, OWNER_LABEL } from './labels.ts'
 
 const HOLD_LABEL = 'trellis.dev/hold'
-const EVENTS_WITHIN_MS = 5_000
+const EVENTS_READ_S = 2
+const EVENTS_WITHIN_MS = 30_000
 
 interface MarkedHold {
   readonly id: string
@@ -38,7 +39,8 @@ export async function markHold(docker: Dockerode, labels: Labels, hold: MarkedHo
 async function wasUnpaused(docker: Dockerode, { id, at }: MarkedHold): Promise<boolean> {
   const events = await docker.getEvents({
     since: at / 1_000,
-    until: Date.parse((await docker.info()).SystemTime) / 1_000,
+    // With a time that has passed, Podman ends its answer before it has read the events.
+    until: Math.ceil(Date.parse((await docker.info()).SystemTime) / 1_000) + EVENTS_READ_S,
     filters: { container: [id], event: ['unpause'] },
     abortSignal: AbortSignal.timeout(EVENTS_WITHIN_MS),
   })
