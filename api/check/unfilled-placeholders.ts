@@ -2,7 +2,7 @@
 // placeholders each of them takes.
 import { distance } from 'fastest-levenshtein'
 import { listPlaceholders, nodePlaceholders, placeholdersIn } from '../client/placeholders.ts'
-import type { Path, RuleViolation } from '../parsing/errors.ts'
+import { MAX_FIELD_DEPTH, type Path, type RuleViolation } from '../parsing/errors.ts'
 import { valueAt } from '../parsing/explain.ts'
 
 /**
@@ -30,9 +30,6 @@ const dataPathFields = ['(client|containers).dataPaths']
 const otherFields = ['spec.scripts', 'generator.contracts', String.raw`spec.variations.*.\d+`]
 /** No brace is valid in the names and labels of Kubernetes. */
 const nameFields = ['(labels|nodeSelector)', '(pod|runnerPod).(volumes|affinity|topologySpreadConstraints|tolerations)']
-
-/** The schemas have no deeper field. Below that, a path leads through a user's own data. */
-const MAX_FIELD_DEPTH = 16
 
 function matcherOf(fields: readonly string[]): (path: Path) => boolean {
   const pattern = new RegExp(`/(${fields.join('|').replaceAll('.', '/').replaceAll('*', '[^/]*')})/`)

@@ -51,10 +51,11 @@ test.each([
 test.each([
   pod(`annotations: { json: '{"paths":["/a/{id}"]}', go: '{{ .Name }}{{end}}{{name}}', shell: '\${name}' }`),
   pod(`env: [{ name: FORMAT, value: '{name} {levelname} {message}' }]`),
+  group('files: { a.json: { ether: 1000000000000000000, old: 1e+24, limit: 9007199254740992 } }'),
   group(`args: ['--moniker={name}'], files: { a.yaml: { labels: { a: '{index}' } }, node.ini: 'a={name}' }`),
   check(`command: [sh, -c, 'curl "$TRELLIS_RPC_URL" | jq "{id}"']`),
   check(`command: [curl, -d, '{"query":"{block{id}}"}', localhost]`),
-])('takes braces that are replaced or are text, case %#', text => {
+])('takes exact numbers, and braces that are replaced or are text, case %#', text => {
   expect(parseResources(text, 'a.yaml')).toHaveLength(1)
 })
 

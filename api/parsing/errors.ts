@@ -3,6 +3,9 @@
 
 export type Path = readonly (string | number)[]
 
+/** The schemas have no deeper field. Below that, a path leads through a user's own data. */
+export const MAX_FIELD_DEPTH = 16
+
 export interface Problem {
   /** The file name that the caller used. */
   readonly file: string

@@ -11,13 +11,13 @@ import {
   type Pair,
   type YAMLSeq,
 } from 'yaml'
-import { formatPath, InputError, type Problem } from './errors.ts'
+import { formatPath, InputError, MAX_FIELD_DEPTH, type Problem } from './errors.ts'
 import { readNumber } from './yaml-numbers.ts'
 import { MAX_DEPTH, MAX_INPUT_CHARS, MAX_KEYS, TOO_DEEP, TOO_MANY_KEYS, type YamlFile } from './yaml-syntax.ts'
 
 /** All aliases of a file together may repeat this many values, and texts of this length. That stops an alias bomb. */
-export const MAX_REPEATED_VALUES = 1_000_000
-export const MAX_REPEATED_CHARS = 16 * MAX_INPUT_CHARS
+const MAX_REPEATED_VALUES = 1_000_000
+const MAX_REPEATED_CHARS = 16 * MAX_INPUT_CHARS
 /** A document's further mistakes are not collected. */
 const MAX_MISTAKES = 100
 
@@ -188,7 +188,7 @@ export class DataReader {
 
   #problem(node: unknown, message: string, fix: string): Problem {
     const offset = (node as Node | null)?.range?.[0] ?? 0
-    return { ...this.#problemAt(offset, message, fix), path: formatPath(this.#path.slice(0, 16)) }
+    return { ...this.#problemAt(offset, message, fix), path: formatPath(this.#path.slice(0, MAX_FIELD_DEPTH)) }
   }
 
   #note(node: unknown, message: string, fix: string): void {

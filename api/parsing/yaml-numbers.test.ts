@@ -21,7 +21,17 @@ const fieldsOf = (file: string, text: string) => read(['client', 'files', file],
 
 const ADDRESS = '0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266'
 const ZERO = `0x${'0'.repeat(40)}`
-const numbers = ['1', '1.0', '-0.50', '1e18', '9007199254740993', '9223372036854775807', '1000000000000000000000001']
+const numbers = [
+  '1',
+  '1.0',
+  '-0.50',
+  '1e18',
+  '1e+24',
+  '1000000000000000000',
+  '9007199254740993',
+  '9223372036854775807',
+  '1000000000000000000000001',
+]
 
 test.each<[string, string, boolean]>([
   ...numbers.map((digits): [string, string, boolean] => [digits, digits, false]),

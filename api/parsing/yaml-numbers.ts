@@ -1,19 +1,19 @@
 // Decides what a number without quotes means, by how it is written and where it stands (docs/reference/input.md). Pure.
-import { exactNumber, isLargeInteger } from '../../foundation/json/exact-json.ts'
+import { exactNumber, isLargeInteger, isRounded } from '../../foundation/json/exact-json.ts'
 import { typedNumber } from '../../foundation/json/typed-number.ts'
-import type { Path, RuleViolation } from './errors.ts'
+import { MAX_FIELD_DEPTH, type Path, type RuleViolation } from './errors.ts'
 
 export type NumberReading = { readonly value: number | string } | Pick<RuleViolation, 'message' | 'fix'>
 
 /** With this many digits, a hexadecimal number or one with leading zeros is an address, a hash or a word of bytes. */
 const MIN_TEXT_DIGITS = 16
 
-/** The parents of `params` and `body`. `*` is a name that the user chooses. */
+/** The parents of `params` and `body`. */
 const REQUESTS = String.raw`api/(head|blocks?)|compare/[^/]*|exec/(submit|lookup|read|produce)|validators/\w+|progress|request|bridges/\d+/\w+`
 
 /**
- * The schemas accept any value in these fields, so only the path says who reads it. The patterns match the end of a
- * field's path, because presets and variations have the same fields at other depths.
+ * The schemas accept any value in these fields, so only the path says who reads it. The patterns match at any depth
+ * of a path, because presets and variations have the same fields.
  */
 const openFields = [
   // The value goes into a file or a request of a client.
@@ -27,7 +27,7 @@ const openFields = [
 /** Returns who reads the value at this path, or undefined if the schema gives it a type. */
 export function readerAt(path: Path): (typeof openFields)[number][0] | undefined {
   const text = `/${path
-    .slice(0, 16)
+    .slice(0, MAX_FIELD_DEPTH)
     .map(part => String(part).replaceAll('/', '_'))
     .join('/')}/`
   return openFields.find(([, pattern]) => pattern.test(text))?.[0]
@@ -35,7 +35,7 @@ export function readerAt(path: Path): (typeof openFields)[number][0] | undefined
 
 /** Returns the meaning of a number that is written as `source`, and that YAML reads as `value`. */
 export function readNumber(source: string, value: number, path: Path): NumberReading {
-  if (source === String(value)) return { value }
+  if (isExactly(value, source)) return { value }
   const isHex = source.startsWith('0x')
   const digits = isHex ? source.slice(2) : source.replace(/^[+-]/, '')
   const hasLeadingZero = isHex ? /^0./.test(digits) : /^0\d/.test(digits)
@@ -57,8 +57,11 @@ export function readNumber(source: string, value: number, path: Path): NumberRea
   const decimal = decimalOf(source)
   if (decimal === undefined || reader === 'kubernetes') return { value }
   if (reader === 'generator') return { value: generatorValue(decimal, value) }
-  return { value: decimal === String(value) ? value : typedNumber(decimal) }
+  return { value: isExactly(value, decimal) ? value : typedNumber(decimal) }
 }
+
+/** A double above 2^53 does not count, because later code cannot tell it from one that has been rounded. */
+const isExactly = (value: number, digits: string): boolean => digits === String(value) && !isRounded(value)
 
 const ambiguous = (source: string, number: string): NumberReading => ({
   message: `${source} may be a text or a number`,

@@ -5,7 +5,7 @@ import { InputError, type Problem } from './errors.ts'
 /** A file larger than this is refused before it is read as YAML. */
 export const MAX_INPUT_CHARS = 1_048_576
 /** This counts all documents of a file, also the empty ones and those that are not for Trellis. */
-export const MAX_YAML_DOCUMENTS = 2_000
+const MAX_YAML_DOCUMENTS = 2_000
 /** The YAML library is recursive, and overflows the stack when it writes a document of 700 levels. */
 export const MAX_DEPTH = 500
 export const MAX_KEYS = 30_000
