@@ -17,7 +17,7 @@ type Fields = Readonly<Record<string, unknown>>
 /** All texts in these fields of Trellis' own formats are secret. */
 const KEY_FIELDS: ReadonlySet<string> = new Set(['adminToken', 'password', 'privateKey'])
 /** The texts in these fields are secret unless they are ordinary. Trellis' own keys and tokens never are. */
-const VALUE_FIELDS: ReadonlySet<string> = new Set(['env', 'headers', 'keys', 'token', 'secrets'])
+const VALUE_FIELDS: ReadonlySet<string> = new Set(['env', 'headers', 'keys', 'token'])
 /** These fields hold files by their paths. */
 const FILE_FIELDS: ReadonlySet<string> = new Set(['files', 'initial'])
 

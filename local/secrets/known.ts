@@ -66,10 +66,31 @@ const secretsOfPrepared = (dataDir: string, testnet: Testnet): string[] =>
 
 const setupFolder = (folder: string, { nodes }: TestnetRecord): string => nodeDataFolder(folder, nodes[0]?.name ?? '')
 
+/** Returns the files of the setup from the first node whose copy no fault has damaged. */
+function readSetup(folder: string, { nodes }: TestnetRecord): SetupArchive {
+  for (const { name } of nodes) {
+    try {
+      const archive = readSetupArchive(nodeDataFolder(folder, name)) ?? []
+      identitiesIn(archive)
+      return archive
+    } catch {
+      // The next node has the same files.
+    }
+  }
+  return []
+}
+
+const secretsOfAllPrepared = (folder: string, record: TestnetRecord): string[] =>
+  preparedFolders(folder, record).flatMap(prepared => secretsOfPrepared(prepared, record.testnet as Testnet))
+
+/** Notes what `prepare` has made, because a wipe replaces it while the log stays. @throws the system's error */
+export const notePreparedSecrets = (folder: string, record: TestnetRecord): void =>
+  noteSecrets(folder, secretsOfAllPrepared(folder, record))
+
 /** Returns the secrets that a testnet's programs may print, with those of this process's environment and `more`. */
 export function knownSecrets(folder: string, record: TestnetRecord, more: readonly string[] = []): string[] {
   const testnet = record.testnet as Testnet
-  const archive = readSetupArchive(setupFolder(folder, record)) ?? []
+  const archive = readSetup(folder, record)
   const isPublic = findPublic([testnet, record.nodes, identitiesIn(archive)])
   return [
     ...more,
@@ -77,13 +98,14 @@ export function knownSecrets(folder: string, record: TestnetRecord, more: readon
     ...secretsOfTestnet(testnet),
     secretSeedOf(testnet),
     ...secretsOfSetup(archive, testnet),
-    ...preparedFolders(folder, record).flatMap(prepared => secretsOfPrepared(prepared, testnet)),
+    ...secretsOfAllPrepared(folder, record),
     ...secretsOfVariables(process.env),
   ].filter(secret => !isPublic(secret))
 }
 
 /** Whether the testnet has clients or services. Built-in nodes alone get no secret of the user. */
-export const runsPrograms = ({ nodes }: TestnetRecord): boolean => nodes.some(({ address }) => address.client)
+export const runsPrograms = ({ testnet, nodes }: TestnetRecord): boolean =>
+  (testnet as Partial<Testnet> | undefined)?.spec !== undefined && nodes.some(({ address }) => address.client)
 
 /** Removes the testnet's secrets from an error that may quote one of its programs. */
 export function withoutKnownSecrets(folder: string, record: TestnetRecord, error: unknown): unknown {

@@ -8,7 +8,7 @@ import { pause } from '../../foundation/async/pause.ts'
 import { downAdvice, upAdvice } from '../../local/advice.ts'
 import { LocalError } from '../../local/errors.ts'
 import { savedPlaceText } from '../../local/saved/manifest.ts'
-import { noteSecrets, runsPrograms } from '../../local/secrets/known.ts'
+import { notePreparedSecrets, noteSecrets, runsPrograms } from '../../local/secrets/known.ts'
 import { type ProvisionedTestnet, type ProvisionOptions, provision } from '../../local/start/provision.ts'
 import { readyTimeoutMs } from '../../local/start/ready-timeout.ts'
 import { type Note, note, randomId } from '../../local/state/ledger.ts'
@@ -168,6 +168,7 @@ function startSupervisor(
         .finally(() => clearInterval(repeat))
         .then(now => now ?? ended().then(() => Promise.reject(interrupted)))
       wasReady = true
+      if (runsPrograms(ready)) notePreparedSecrets(folder, ready)
       onChange = troubleReporter(name, ready.nodes, line => progress.line(line), hasAttachedNodes(ready))
       if (lifetime !== 'foreground') signal.removeEventListener('abort', stop)
       if (!isTemporary) noted.forget()

@@ -92,6 +92,11 @@ test('the name of a node stays in the verdict, even if it is also the value of a
   expect(secrets.recorded({ reason: `kill of ${name}` }).reason).toBe(`kill of ${name}`)
 })
 
+test('a secret of plain words is redacted in free text, and stays where a schema has the same word', () => {
+  const recorded = (free: string) => ({ seed: free, output: free, notes: [free], step: 'made-up-of-words' })
+  expect(new RunSecrets({}, ['made-up-of-words']).recorded(recorded('made-up-of-words'))).toEqual(recorded(REDACTED))
+})
+
 test('a record stays readable and keeps its verdict when its hashes and words are secrets, or a text is full', () => {
   const output = 'hunter2 '.repeat(512)
   const step = { name: 'a', node: 'a', startedAt: 1, endedAt: 2, exitCode: 0, output } as const

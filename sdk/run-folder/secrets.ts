@@ -91,14 +91,15 @@ const placeFields: ReadonlySet<string> = new Set([
 ])
 /** Such a text may be one of the fixed words of a schema, which a file of the user may happen to contain too. */
 const FIXED_WORD = /^[a-z][A-Za-z_-]{0,40}$/
-/** These fields quote a program or a command, so not even a fixed word is safe in them. */
-const QUOTING_FIELD = /^(args|commands?|error|failure|message|notes|output|problem|reason|run|text|value|version)$/
+/** These fields have what a program has printed or a user has chosen, so not even a fixed word is safe in them. */
+const FREE_FIELD =
+  /^(args|commands?|details?|differences|error|failure|lines?|log|message|notes|output|params|prepare|problem|reason|refusal|run|seed|setup|silence|summary|text|value|version)$/
 
 /** Replaces the texts of plain data. Parts that do not change are not copied, because large runs share long lists. */
 function mapTexts<T>(value: T, replace: (text: string) => string, skipped: ReadonlySet<string>): T {
   const visit = (field: string, part: unknown): unknown => {
     if (typeof part === 'string')
-      return skipped.has(field) || (FIXED_WORD.test(part) && !QUOTING_FIELD.test(field)) ? part : replace(part)
+      return skipped.has(field) || (FIXED_WORD.test(part) && !FREE_FIELD.test(field)) ? part : replace(part)
     if (!Array.isArray(part)) return mapFields(part, visit)
     return typeof part[0] === 'string' && skipped.has(field) ? part : mapFields(part, (_, item) => visit(field, item))
   }

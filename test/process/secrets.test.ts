@@ -62,13 +62,13 @@ test('logs, the folder of a run and a dump have the settings, and no secret', as
   expect(logs).toContain(`cloud= setup= rules=${SETTING}`)
 
   const cut = experimentYaml('leaky', '{ name: cut, duration: 5m, partition: { shape: halves } }')
-  const run = cli.start(['chaos', 'run', cli.file('cut.yaml', cut), '-v', '--junit', 'runs/junit.xml'])
+  const run = cli.start(['chaos', 'run', cli.file('cut.yaml', cut), '-v', '--junit', 'junit.xml'])
   await expect.poll(() => run.output().stderr, { timeout: 120_000 }).toContain('fault cut')
   run.child.kill('SIGINT')
   const { stdout, stderr } = await run.ended
   expect(leakedIn(stdout + stderr)).toEqual([])
   expect((await cli.run('dump', 'leaky', '-o', 'runs/dump')).code).toBe(0)
-  const shared = globSync(join(cli.folder, 'runs/**')).filter(path => statSync(path).isFile())
+  const shared = globSync(join(cli.folder, '{runs/**,junit.xml}')).filter(path => statSync(path).isFile())
   expect(shared.filter(path => path.endsWith('node-0.log'))).toHaveLength(2)
   for (const path of shared) expect(leakedIn(readFileSync(path, 'utf8')), path).toEqual([])
 
