@@ -11,6 +11,7 @@ import { findTestnet, type LocalTestnet, listTestnets } from '../../local/state/
 import type { Driver, StepListener } from '../driver.ts'
 import { envFilesOf, readEnvFile } from '../references.ts'
 import { RunSecrets } from '../run-folder/secrets.ts'
+import { warn } from '../warn.ts'
 
 /** A command that keeps running looks for new secrets at most this often. */
 const REFRESH_MS = 500
@@ -66,6 +67,7 @@ export function followSecrets(
 /** Returns a listener that passes on the lines without secrets. */
 export const progressWithout = (secrets: () => RunSecrets | undefined, progress: StepListener): StepListener => ({
   line: text => progress.line(secrets()?.text(text) ?? text),
+  warn: text => warn(progress, secrets()?.text(text) ?? text),
   update: text => progress.update(secrets()?.text(text) ?? text),
 })
 
