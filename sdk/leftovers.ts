@@ -33,6 +33,8 @@ async function remove(thing: NotedThing): Promise<void> {
       return await (await import('../local/containers/testnet-engine.ts')).removeLeftContainers(thing)
     case 'path':
       return await rm(thing.path, removalOptions)
+    case 'trial-data':
+      return (await import('./run-folder/failure-data.ts')).dropSpareFailureData(thing.file)
     case 'testnet':
       return await (await import('../local/stop/abandoned.ts')).clearAbandoned(thing)
   }

@@ -27,6 +27,8 @@ const thingSchema = z.discriminatedUnion('kind', [
     labels: z.record(z.string(), z.string()),
     keepVolumes: z.boolean(),
   }),
+  /** The data of a search's trial, which go unless a find has taken them. The name has a random part. */
+  z.object({ kind: z.literal('trial-data'), file: z.string().endsWith('.tgz') }),
 ])
 export type NotedThing = z.infer<typeof thingSchema>
 
@@ -105,7 +107,7 @@ function readLeftover(file: string, pid: number): Leftover | undefined {
 }
 
 /** Machines and containers may share a state root, but cannot see each other's processes. */
-function thisMachine(): string {
+export function thisMachine(): string {
   try {
     return `${hostname()} ${readlinkSync('/proc/self/ns/pid')}`
   } catch {

@@ -13,6 +13,7 @@ import { findSummary } from '../../chaos/report/terminal/search-text.ts'
 import { NewerFormatError } from '../../foundation/stored-format.ts'
 import { trellis } from '../../foundation/text/command-line.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
+import { type Note, note } from '../../local/state/ledger.ts'
 import { secretSeedOf } from '../../testnet/secrets.ts'
 import { UsageError } from '../errors.ts'
 import { checkOutputs, replaceFile } from '../output-file.ts'
@@ -58,7 +59,7 @@ export class SearchFolder {
   /**
    * These are the files with the node data of all failed trials. Only those that a folder refers to outlast the search.
    */
-  readonly #dataFiles = new Set<string>()
+  readonly #dataFiles = new Map<string, Note>()
   readonly #dataOfFolders = new Map<string, string>()
   #writing: Promise<void> = Promise.resolve()
 
@@ -135,7 +136,7 @@ export class SearchFolder {
 
   /** Takes charge of the node data that a trial has saved, so that `close` deletes it if no folder refers to it. */
   adoptData({ dataFile }: TrialRun): void {
-    if (dataFile) this.#dataFiles.add(dataFile)
+    if (dataFile) this.#dataFiles.set(dataFile, note({ kind: 'trial-data', file: dataFile }))
   }
 
   /**
@@ -175,7 +176,10 @@ export class SearchFolder {
    * @throws the system's error
    */
   async close(): Promise<void> {
-    this.#dataFiles.forEach(dropSpareFailureData)
+    for (const [file, { forget }] of this.#dataFiles) {
+      dropSpareFailureData(file)
+      forget()
+    }
     await this.#writing
   }
 

@@ -3,10 +3,10 @@
 
 import { hash } from 'node:crypto'
 import { lstatSync, readdirSync, readFileSync, type Stats } from 'node:fs'
-import { hostname } from 'node:os'
 import { basename, join } from 'node:path'
 import { z } from 'zod'
 import { StoredFormat } from '../../foundation/stored-format.ts'
+import { thisMachine } from '../../local/state/ledger.ts'
 import { identityOf, isAlive } from '../../local/state/process-identity.ts'
 import { replaceFile } from '../output-file.ts'
 import { statIfPossible } from '../output-stream.ts'
@@ -32,7 +32,7 @@ type Mark = z.infer<typeof markSchema>
 export const fingerprintOf = ({ size, mtimeMs }: Stats): string => `${size} ${mtimeMs}`
 
 /** The name of the machine is hashed, because people share these folders. */
-const machineId = (): string => hash('sha256', `${hostname()} ${statIfPossible('/proc/self/ns/pid')?.ino}`).slice(0, 16)
+const machineId = (): string => hash('sha256', thisMachine()).slice(0, 16)
 
 /**
  * Marks the files below the names `own` as Trellis' work, as they are now. With `writing`, this process goes on writing
