@@ -1,4 +1,4 @@
-// Builds and runs command lines for `sh`. A line is printed in the same form in which it is run.
+// Finds programs, and runs command lines for `sh`. A line is printed in the same form in which it is run.
 import { spawn } from 'node:child_process'
 import { accessSync, constants, statSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
@@ -9,8 +9,6 @@ import { UsageError } from './errors.ts'
 const QUOTED_LINES = 5
 /** Stack frames are skipped, because they would push the error's message out of the quoted lines. */
 const stackFrame = /^\s+at \S/
-
-export { shellLine } from '../foundation/text/command-line.ts'
 
 /** Returns the path of the named program in PATH, or undefined. */
 export const findInPath = (program: string, env: NodeJS.ProcessEnv): string | undefined =>

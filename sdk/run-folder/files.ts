@@ -20,12 +20,11 @@ import { verdictHtml } from '../../chaos/report/html/page.ts'
 import { soakHtml } from '../../chaos/report/html/soak-page.ts'
 import { verdictText } from '../../chaos/report/terminal/text.ts'
 import { REDACTED } from '../../foundation/secrets/redaction.ts'
+import { trellis } from '../../foundation/text/command-line.ts'
 import { exactYaml } from '../../foundation/text/yaml-options.ts'
 import { sizeOf } from '../../local/state/log-file.ts'
 import { replaceFile } from '../output-file.ts'
-import { PROGRAM } from '../program-names.ts'
 import { readRun, textsOfRun } from '../recorded-run.ts'
-import { shellLine } from '../shell-line.ts'
 
 export const runFiles = {
   testnet: 'testnet.yaml',
@@ -76,11 +75,11 @@ export interface RunEvidence {
 /** The scene of a failure is what Trellis keeps of the nodes besides their logs: their stacks and their data. */
 export type FailureScene = Pick<RunEvidence, 'threads' | 'dataFile'>
 
-/** Prepares the scene for a report. `command` formats a Trellis command with the given words. */
-export const shownScene = (
-  { threads, dataFile }: FailureScene,
-  command = (...words: string[]): string => shellLine(PROGRAM, ...words),
-): ShownScene => ({ threads, restore: dataFile && command('up', '--from', dataFile) })
+/** Prepares the scene for a report. */
+export const shownScene = ({ threads, dataFile }: FailureScene): ShownScene => ({
+  threads,
+  restore: dataFile && trellis`up --from ${dataFile}`,
+})
 
 /** Writes the input files and the journal, which are known before the judge begins. @throws the system's error */
 export function writeRecording(folder: string, documents: Candidate, { record, journal }: Partial<RunEvidence>): void {
