@@ -17,6 +17,7 @@ import { milliseconds } from '../../api/values/units.ts'
 import { findGenesisFile } from '../../clients/families/specs.ts'
 import { exclusively, LockBusy } from '../../foundation/exclusively.ts'
 import { required } from '../../foundation/required.ts'
+import { listed } from '../../foundation/text/listed.ts'
 import { dataVersionOf } from '../../runtime/host/data-version.ts'
 import { selectedPorts } from '../../testnet/attached.ts'
 import { withBuild } from '../../testnet/configs/client-arguments.ts'
@@ -50,6 +51,7 @@ import { endOrphans } from '../stop/orphans.ts'
 import { leaveStopped } from '../stop/stop-testnet.ts'
 import { planAddresses } from './addresses.ts'
 import { checkResourceLimits } from './limits.ts'
+import { changedNamedFiles, readNamedFiles } from './named-files.ts'
 import { placesOf } from './places.ts'
 import { nodeProgram } from './program.ts'
 import { setUp } from './setup.ts'
@@ -124,13 +126,13 @@ export async function provision(
     : undefined
   await images?.pullImages(required(engine, 'the container engine'), testnet, progress, signal)
   makeRoot(root)
-  const before = findResumable(root, testnet, engine?.host)
+  const before = findResumable(root, testnet, file, engine?.host)
   if (before?.standing === 'dead') await endOrphans(before, progress)
   const { resumed, kept, record } = await withAddressLock(root, async () => {
     const resumed = !claimFolder(root, name, id)
     if (resumed && from) throw hasData(name, from)
     // The check is repeated under the lock, because another `up` may have been first.
-    const kept = resumed ? findResumable(root, testnet, engine?.host)?.record : undefined
+    const kept = resumed ? findResumable(root, testnet, file, engine?.host)?.record : undefined
     if (resumed) keepFromNowOn(folder)
     const record = await withRollback(folder, kept, async () => {
       const names = processesIn(expanded).map(node => node.name)
@@ -245,7 +247,12 @@ async function withRollback<T>(folder: string, kept: TestnetRecord | undefined, 
  * Returns the stopped testnet of this name, whose data `up` will use, or undefined if there is none.
  * @throws NewerFormatError, or LocalError if it is running or if the spec does not fit its data.
  */
-function findResumable(root: string, testnet: Testnet, engine: string | undefined): LocalTestnet | undefined {
+function findResumable(
+  root: string,
+  testnet: Testnet,
+  file: string,
+  engine: string | undefined,
+): LocalTestnet | undefined {
   const { name } = testnet.metadata
   const found = findTestnet(root, name)
   const record = found?.record
@@ -268,7 +275,8 @@ function findResumable(root: string, testnet: Testnet, engine: string | undefine
       `testnet ${name} has data from a run ${record.engine ? `in the container engine at ${record.engine.host}` : 'as processes'}`,
       `${downAdvice(name)}; --name NAME starts this one under another name`,
     )
-  const difference = kept ? dataDifference(testnet, kept) : 'the version of Trellis'
+  const files = changedNamedFiles(testnet, file, record.namedFiles).map(word => `the file ${word}`)
+  const difference = kept ? (dataDifference(testnet, kept) ?? listed(files)) : 'the version of Trellis'
   if (difference) {
     throw new LocalError(
       'other-spec',
@@ -301,6 +309,7 @@ function recordOf(
     // Each `up` starts the ttl again.
     ...(ttl !== undefined && { endsAt: now + milliseconds(ttl) }),
     timeJumps: kept?.timeJumps,
+    namedFiles: kept?.namedFiles ?? readNamedFiles(testnet, file),
     genesisTime: genesis.time,
     chain: chainTermsOf(expanded),
     phase: 'starting',
