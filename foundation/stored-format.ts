@@ -4,13 +4,13 @@ import { CannotRunError } from './cannot-run-error.ts'
 import { BUILD_ID, RELEASE } from './programs/build-id.ts'
 
 /** The program that wrote some data. One that runs from its sources knows neither its release nor its build. */
-export interface Writer {
+interface Writer {
   readonly release?: string | undefined
   readonly build?: string | undefined
 }
 
 /** The two fields that all stored data has beside its own. */
-export interface StoredHeader {
+interface StoredHeader {
   readonly version: number
   readonly writtenBy: Writer
 }
@@ -20,9 +20,9 @@ export interface StoredHeader {
 export type StoredData = Record<string, any>
 
 /** Returns data of the version before in the form of the step's own version. It may change its argument. */
-export type UpgradeStep = (data: StoredData) => StoredData
+type UpgradeStep = (data: StoredData) => StoredData
 
-export interface StoredFormatOptions {
+interface StoredFormatOptions {
   /** What messages call the data, such as `saved testnet`. */
   readonly name: string
   /** The oldest version, which is also that of data without one. Default: 1. */
