@@ -2,7 +2,7 @@
 // private copy of a project, because the specification grows, and a new field may lead to the user's data. Pure.
 // Source of the names: schema/compose-spec.json of compose-go 2.18.
 
-export type Treatment =
+type Treatment =
   /** The copy has the user's value. */
   | { readonly kind: 'kept' }
   /** Trellis reads the value, and the copy has one of its own or none. */
