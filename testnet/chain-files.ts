@@ -5,7 +5,7 @@
 import { SCRIPT_NAME } from '../api/testnet/scripts.ts'
 import { isSettingsFile } from '../api/testnet/settings-files.ts'
 import type { Testnet } from '../api/testnet/testnet.ts'
-import { clientSpecs } from '../clients/families/specs.ts'
+import { clientSpecs, nodeConfigurationFiles } from '../clients/families/specs.ts'
 import { isLargeInteger, parseExactJson } from '../foundation/json/exact-json.ts'
 
 /** A setting is the path of its keys, in lowercase and without separators, and its text. */
@@ -32,7 +32,7 @@ export function mayDefineChain({ chain }: Testnet['spec'], named: readonly strin
   const ofPresets = Object.values(clientSpecs).flatMap(each =>
     each.protocol === chain.protocol ? each.settingsFiles : [],
   )
-  if (isSettingsFile([...ofPresets, 'bitcoin.conf'], path)) return false
+  if (isSettingsFile([...ofPresets, ...nodeConfigurationFiles], path)) return false
   if (named.length > 0) return isSettingsFile(named, path)
   return !SCRIPT_NAME.test(path) && !CREDENTIAL_NAME.test(path)
 }

@@ -1,6 +1,8 @@
 // The variables that a client inherits from the environment of Trellis. It gets no other unless its Testnet lists it,
 // because that environment has the secrets of a user or of a CI job. Pure.
 
+import { startVariables } from '../clients/families/specs.ts'
+
 const INHERITED = [
   // These describe the user and the machine.
   'PATH HOME USER LOGNAME SHELL TERM NO_COLOR TMPDIR TMP TEMP TZ TZDIR LANG LANGUAGE LC_[A-Z]+ LOCALE_ARCHIVE',
@@ -11,8 +13,7 @@ const INHERITED = [
   'JAVA_HOME CLASSPATH NODE_(PATH|OPTIONS|COMPILE_CACHE|V8_COVERAGE) PYTHON(PATH|HOME) VIRTUAL_ENV CONDA_PREFIX',
   'GO(ROOT|PATH|CACHE|MODCACHE|TOOLCHAIN) (CARGO|RUSTUP|VOLTA|GEM)_HOME RUSTUP_TOOLCHAIN GEM_PATH (DOTNET|PYENV|RBENV)_ROOT',
   '(ASDF|MISE)_DATA_DIR (ASDF|NVM)_DIR',
-  // This one only makes geth start faster.
-  'GETH_CRYPTO_KZG_LAZY',
+  ...startVariables,
   // These are Trellis' own, and that by which its tests measure their processes.
   'TRELLIS_NATIVE_PROGRAM TRELLIS_ADOPTED TEST_FILE_RUN',
 ]

@@ -17,7 +17,7 @@ const REQUESTS = String.raw`api/(head|blocks?)|compare/[^/]*|exec/(submit|lookup
  */
 const openFields = [
   // The value goes into a file or a request of a client.
-  ['client', new RegExp(`/((client|restart)/files/[^/]*|cosmos/genesis)/.|/(${REQUESTS})/(params|body)/`)],
+  ['client', new RegExp(`/((client|restart)/files/[^/]*|chain/[^/]*/genesis)/.|/(${REQUESTS})/(params|body)/`)],
   // A generator of transactions reads the value. Its notation has large numbers as texts.
   ['generator', /\/(drafts\/\d+\/content|generator\/(values|contracts\/\d+\/abi))\//],
   // Kubernetes reads the value, and takes a leading zero for octal.

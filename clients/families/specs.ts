@@ -37,6 +37,12 @@ export const clientSpecs = {
   geth: { protocol: 'trellis', ports: gethPorts, settingsFiles: ['genesis.json', 'config.toml'] },
 } as const
 
+/** These files configure a node of a preset in YAML, and never define its chain. */
+export const nodeConfigurationFiles = ['bitcoin.conf']
+
+/** Clients inherit these variables, which only change how fast they start. */
+export const startVariables = ['GETH_CRYPTO_KZG_LAZY']
+
 /** These presets are YAML files in clients/presets/. Each has its program, and where to get that. */
 export const presetFileSpecs = {
   bitcoind: { program: 'bitcoind', source: 'Bitcoin Core (https://bitcoincore.org/en/download)' },

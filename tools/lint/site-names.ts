@@ -10,6 +10,8 @@ const EXEMPT = [
   // These are the drivers of the sites, and the progress line of the local one.
   'sdk/{local,cluster,simulated}/**',
   'sdk/model/start-line.ts',
+  // Older records named their site, and these steps derive the abilities from that.
+  'chaos/journal/upgrades/**',
   // These write the file of a testnet, or show what it selects.
   'sdk/init/**',
   'sdk/model/testnet-preview.ts',
