@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process'
+import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -89,4 +89,18 @@ test('gives a temporary folder although the state root cannot be written', () =>
   writeFileSync(home, '')
   temporaryFolder('logs', work).remove()
   expect(readdirSync(work)).toEqual([])
+})
+
+test('works for a user whose home folder cannot be found, as in a container with any user id', () => {
+  const program = `
+    import { homedir } from 'node:os'
+    import { throws } from 'node:assert'
+    import { removeLeftovers, temporaryFolder } from '${import.meta.resolve('./leftovers.ts')}'
+    throws(homedir)
+    temporaryFolder('logs', '.').remove()
+    console.log(await removeLeftovers())`
+  // Only root could become such a user, but a path that is too long has the same effect.
+  const env = { HOME: '/home'.repeat(2_000) }
+  const output = execFileSync(process.execPath, ['--input-type=module', '-e', program], { cwd: work, env })
+  expect([output.toString(), readdirSync(work)]).toEqual(['[]\n', []])
 })

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import { lstatSync, mkdirSync, readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { z } from 'zod'
 import { StoredFormat } from '../../foundation/stored-format.ts'
 import { identityOf, isAlive } from './process-identity.ts'
@@ -63,18 +63,19 @@ export const randomId = (): string => randomBytes(6).toString('hex')
  * simulated run, must also work where it cannot write one.
  */
 export function note(thing: NotedThing): Note {
-  const root = rootOfStateFolders(process.env)
-  const file = join(root, `.trellis-note-${process.pid}-${randomId()}`)
   ownIdentity ??= identityOf(process.pid)
   const owner = { pid: process.pid, identity: ownIdentity }
   const text = JSON.stringify(noteFormat.stamp({ machine: thisMachine(), owner, sequence: sequence++, thing }))
   try {
+    const root = rootOfStateFolders(process.env)
+    const file = join(root, `.trellis-note-${process.pid}-${randomId()}`)
     mkdirSync(root, { recursive: true, mode: 0o700 })
     writeFileSync(file, text, { mode: 0o600, flag: 'wx' })
+    return { forget: () => removeNote(file) }
   } catch {
     // The process still removes the thing itself, unless it is killed.
+    return { forget: () => {} }
   }
-  return { forget: () => removeNote(file) }
 }
 
 /**
@@ -82,11 +83,10 @@ export function note(thing: NotedThing): Note {
  * lie inside the earlier ones. It never throws.
  */
 export function findLeftovers(): Leftover[] {
-  const root = rootOfStateFolders(process.env)
-  return namesIn(root)
-    .flatMap(name => {
-      const pid = NOTE_NAME.exec(name)?.[1]
-      return (pid && readLeftover(join(root, name), Number(pid))) || []
+  return pathsInRoot()
+    .flatMap(path => {
+      const pid = NOTE_NAME.exec(basename(path))?.[1]
+      return (pid && readLeftover(path, Number(pid))) || []
     })
     .sort((a, b) => b.sequence - a.sequence)
 }
@@ -115,10 +115,12 @@ export function thisMachine(): string {
   }
 }
 
-function namesIn(root: string): string[] {
+function pathsInRoot(): string[] {
   try {
-    return readdirSync(root)
+    const root = rootOfStateFolders(process.env)
+    return readdirSync(root).map(name => join(root, name))
   } catch {
+    // The root does not exist, or this user has no home folder.
     return []
   }
 }
