@@ -5,6 +5,7 @@ import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { makeTestnet, temporaryRoot } from '../../test/local/testnet-folder.ts'
 import { takeDown } from '../stop/take-down.ts'
 import { claimFolder, idOfFolder, isUnused, keepFromNowOn, listFolders, removeFolder } from './own-folder.ts'
+import { refOf } from './process-identity.ts'
 import { writeRecord } from './record.ts'
 import { markFile, nodeConfigFile, recordFile } from './state-folder.ts'
 import { chooseTestnet } from './testnets.ts'
@@ -88,6 +89,16 @@ test("what the user has put into a testnet's folder stays, and the name can be u
   expect(readdirSync(folder)).toEqual(['.trellis-testnet', 'runs', 'saved.tgz', 'testnet.json.bak'])
   expect(listFolders(root)).toEqual([])
   expect([claimFolder(root, 'net'), isUnused(folder)]).toEqual([true, true])
+})
+
+test.for([true, false])('a slow `down` spares a testnet that was started since (keeping data: %s)', async keepData => {
+  await makeTestnet(root, 'net', ['good-0'])
+  const seen = chooseTestnet(root, 'net')
+  await down()
+  const record = await makeTestnet(root, 'net', ['good-0'])
+  writeRecord(folder, { ...record, createdAt: record.createdAt + 1, supervisor: refOf(process.ppid)! })
+  await takeDown(seen, keepData, () => {})
+  expect(chooseTestnet(root, 'net').standing).toBe('running')
 })
 
 test('restored data are kept only once they have been checked', async () => {

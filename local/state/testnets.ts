@@ -95,6 +95,10 @@ export function chooseTestnet(root: string, name: string | undefined): LocalTest
 export const isUnproven = ({ folder, record }: Pick<LocalTestnet, 'folder' | 'record'>): boolean =>
   record?.restored !== undefined && isUnused(folder)
 
+/** Returns whether another command has started a testnet in the folder since `record` was read. */
+export const isStartedAgain = ({ folder, record }: Pick<LocalTestnet, 'folder' | 'record'>): boolean =>
+  (readRecord(folder)?.createdAt ?? 0) > (record?.createdAt ?? 0)
+
 function standingOf(record: TestnetRecord | undefined): LocalState {
   if (record !== undefined && isAlive(record.supervisor)) return 'running'
   return record?.phase === 'stopped' ? 'stopped' : 'dead'

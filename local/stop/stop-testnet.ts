@@ -3,7 +3,7 @@
 import { STOP_GRACE_MS } from '../../runtime/supervisor/restart-policy.ts'
 import { areGone, isAlive, signalProcess } from '../state/process-identity.ts'
 import { hasAttachedNodes, readRecord, stopGraceMs, type TestnetRecord, writeRecord } from '../state/record.ts'
-import type { LocalTestnet } from '../state/testnets.ts'
+import { isStartedAgain, type LocalTestnet } from '../state/testnets.ts'
 import { askStop } from '../supervisor/control-client.ts'
 import { emptyTargets } from '../supervisor/targets-file.ts'
 import { endOrphans } from './orphans.ts'
@@ -39,7 +39,7 @@ export async function stopTestnet(testnet: LocalTestnet, progress: (text: string
   }
   const orphans = await endOrphans(testnet, progress)
   const record = readRecord(folder)
-  if (record) leaveStopped(folder, record)
+  if (record && !isStartedAgain(testnet)) leaveStopped(folder, record)
   return orphans
 }
 

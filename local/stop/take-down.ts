@@ -1,7 +1,7 @@
 // `trellis down`: stops a testnet, and deletes its data unless it is to be kept.
 
 import { isUnused } from '../state/own-folder.ts'
-import { isUnproven, type LocalTestnet } from '../state/testnets.ts'
+import { isStartedAgain, isUnproven, type LocalTestnet } from '../state/testnets.ts'
 import { clearEngine, deleteTestnet } from './delete-testnet.ts'
 import { stopTestnet } from './stop-testnet.ts'
 
@@ -17,6 +17,6 @@ export async function takeDown(
 ): Promise<number> {
   const orphans = await stopTestnet(testnet, progress)
   await clearEngine(testnet.folder, testnet.record, keepData && !isUnused(testnet.folder))
-  if (!keepData || isUnproven(testnet)) deleteTestnet(testnet.folder)
+  if ((!keepData || isUnproven(testnet)) && !isStartedAgain(testnet)) deleteTestnet(testnet.folder)
   return orphans
 }
