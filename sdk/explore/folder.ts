@@ -2,7 +2,7 @@
 // failure.
 
 import { hash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { newSearch, type SearchState } from '../../chaos/explore/state.ts'
 import { joinState, searchFormat, splitState } from '../../chaos/explore/stored.ts'
@@ -14,6 +14,7 @@ import { NewerFormatError } from '../../foundation/stored-format.ts'
 import { trellis } from '../../foundation/text/command-line.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
 import { type Note, note } from '../../local/state/ledger.ts'
+import { draftOf } from '../../local/state/temporary.ts'
 import { secretSeedOf } from '../../testnet/secrets.ts'
 import { UsageError } from '../errors.ts'
 import { checkOutputs, replaceFile } from '../output-file.ts'
@@ -60,7 +61,7 @@ export class SearchFolder {
    * These are the files with the node data of all failed trials. Only those that a folder refers to outlast the search.
    */
   readonly #dataFiles = new Map<string, Note>()
-  readonly #dataOfFolders = new Map<string, string>()
+  readonly #dataOfFolders = new Map<string, string | undefined>()
   #writing: Promise<void> = Promise.resolve()
 
   constructor(path: string, subject: SearchSubject, settings: CommonSettings, origins: Origins) {
@@ -144,9 +145,7 @@ export class SearchFolder {
    * for them.
    */
   saveRun(name: string, failedRun: TrialRun): void {
-    this.#releaseData(name)
     const dataFile = failedRun.dataFile && keepFailureData(failedRun.dataFile) ? failedRun.dataFile : undefined
-    if (dataFile) this.#dataOfFolders.set(name, dataFile)
     const run = { ...failedRun, dataFile }
     const { testnet, experiment } = run.candidate
     // In a cluster the command of a find starts the testnet by itself, where the experiment cannot choose its defaults.
@@ -155,10 +154,13 @@ export class SearchFolder {
     const secrets = new RunSecrets(candidate, this.#settings.simulated ? [] : [secretSeedOf(candidate.testnet)])
     const safe = secrets.repeating(candidate, path => wordFrom(here, path))
     const documents = this.#settings.cluster ? safe : withPaths(safe, this.#origins, path => wordFrom(here, path))
-    for (const file of Object.values(runFiles)) this.#remove(join(name, file))
-    writeRecording(here, documents, run)
+    // The folder may have a larger form of the find, which must stay if this process is killed while it writes.
+    using draft = draftOf(here)
+    writeRecording(draft.path, documents, run)
+    writeEvidence(draft.path, run)
+    this.#moveRunFiles(draft.path, name)
     if (dataFile) referToFailureData(here, dataFile)
-    writeEvidence(here, run)
+    this.#setData(name, dataFile)
     this.#withoutLogs.set(name, run)
     // Meanwhile a smaller form may have replaced this run, or the run may have turned out to repeat an earlier find.
     const isCurrent = (): boolean => this.#withoutLogs.get(name) === run && existsSync(here)
@@ -210,21 +212,27 @@ export class SearchFolder {
   /** Removes the files that the search has written. The folder stays if the user has added others. */
   #removeFolder(name: string): void {
     for (const folder of [join(name, ORIGINAL_FOLDER), name]) {
-      this.#releaseData(folder)
+      this.#setData(folder, undefined)
       for (const file of [...Object.values(runFiles), SUMMARY_FILE]) this.#remove(join(folder, file))
       const path = join(this.#path, folder)
       if (existsSync(path) && readdirSync(path).length === 0) rmdirSync(path)
     }
   }
 
-  /**
-   * Notes that the folder no longer refers to its node data. The data stays if another folder of the same run refers to
-   * it.
-   */
-  #releaseData(name: string): void {
-    const file = this.#dataOfFolders.get(name)
-    this.#dataOfFolders.delete(name)
-    if (file && !this.#dataOfFolders.values().some(other => other === file)) releaseFailureData(file)
+  /** Replaces the files of a run in the named folder with those in `from`. */
+  #moveRunFiles(from: string, name: string): void {
+    mkdirSync(join(this.#path, name), { recursive: true })
+    for (const file of Object.values(runFiles)) {
+      this.#remove(join(name, file))
+      if (existsSync(join(from, file))) renameSync(join(from, file), join(this.#path, name, file))
+    }
+  }
+
+  /** Notes which node data the folder refers to now. Its earlier data stay only if a folder still refers to them. */
+  #setData(name: string, file: string | undefined): void {
+    const earlier = this.#dataOfFolders.get(name)
+    this.#dataOfFolders.set(name, file)
+    if (earlier && !this.#dataOfFolders.values().some(other => other === earlier)) releaseFailureData(earlier)
   }
 
   #remove(name: string): void {
