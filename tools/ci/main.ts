@@ -182,7 +182,6 @@ async function runInBackground(judged: Promise<unknown>): Promise<TestTally> {
 /** Runs the first steps at the usual priority, up to and including the tests that judge. */
 async function runUntilJudged(): Promise<TestTally[]> {
   return [
-    await prepare(),
     await runUnitTests(),
     await runTests('tests that measure or judge', ['vitest', 'run'], filesIn('kernel', 'judging', 'alone')),
   ]
@@ -215,10 +214,10 @@ const selection: TestSelection = await selectTests(process.argv.slice(2), proces
 console.log(selection.description)
 if (!selection.isDryRun) {
   printProgress(() => [...runningSteps].join(', '))
-  const checks = await runStaticChecks()
-  const isStopped = checks.failures.length > 0
-  if (isStopped) console.log('no test was run, because a static check has failed')
-  const tally = isStopped ? checks : addTallies([checks, await runAllTests()])
+  let tally = await runStaticChecks()
+  if (tally.failures.length === 0) tally = addTallies([tally, await prepare()])
+  if (tally.failures.length === 0) tally = addTallies([tally, await runAllTests()])
+  else console.log('no test was run, because a static check or the build has failed')
   console.log(summarizeTally(tally))
   process.exitCode = tally.failures.length === 0 ? 0 : 1
 }
