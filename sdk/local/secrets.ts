@@ -71,7 +71,7 @@ export const progressWithout = (secrets: () => RunSecrets | undefined, progress:
   update: text => progress.update(secrets()?.text(text) ?? text),
 })
 
-/** Returns the driver with the secrets removed from all that quotes a client. `access` gives keys on purpose. */
+/** Returns the driver with the secrets removed from all that quotes a client. `access` gives keys and URLs on purpose. */
 export function withoutSecrets(driver: Driver, root: string): Driver {
   const followed = new Map<string, () => RunSecrets | undefined>()
   /** Without a name, it returns the secrets of all testnets. */
@@ -101,7 +101,13 @@ export function withoutSecrets(driver: Driver, root: string): Driver {
     nodes: async name => data(await driver.nodes(name), name),
     access: async (name, options) => {
       const { value, notes } = await driver.access(name, options)
-      return { value, notes: data(notes, name) }
+      const nodes = value.nodes.map(({ endpoints, parameters, outputs, ...row }) => ({
+        ...data(row, name),
+        endpoints,
+        ...(parameters && { parameters }),
+        ...(outputs && { outputs }),
+      }))
+      return { value: { ...value, nodes }, notes: data(notes, name) }
     },
     logs: (request, onLines, signal) =>
       driver.logs(request, lines => onLines(secretsOf(request.testnet)?.logs(lines) ?? lines), signal),

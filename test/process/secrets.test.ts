@@ -79,6 +79,17 @@ test('logs, the folder of a run and a dump have the settings, and no secret', as
   expect(refusal.stderr).toMatch(/client\.files\.notes: has \(redacted\).*fromFile/)
 })
 
+test('`nodes` and `status` quote the last words of a client without secrets', async () => {
+  const lastWords = 'test -e status.json && { echo "FATAL $(cat "$1")"; exit 1; }'
+  await cli.up(testnetWith(`${lastWords}\nshift; exec node ${client} "$@"`))
+  expect((await cli.run('restart', 'leaky', 'node-0')).code).toBe(3)
+  for (const command of [['nodes'], ['nodes', '-o', 'json'], ['status']]) {
+    const { stdout, stderr } = await cli.run(...command, 'leaky')
+    expect(stdout + stderr).toContain('FATAL (redacted)')
+    expect(leakedIn(stdout + stderr)).toEqual([])
+  }
+})
+
 test.each([
   ['a client', () => testnetWith(`${PRINT}; exit 1`), 'The node printed'],
   [
