@@ -33,6 +33,15 @@ test.each<[string, string]>([
   ['-----BEGIN PRIVATE KEY-----\ncut', REDACTED],
 ])('text %j', (text, expected) => expect(redactor.text(text)).toBe(expected))
 
+test.each([
+  ['JSON of Go', 'Tr0ub&<dör>', 'Tr0ub\\u0026\\u003cdör\\u003e'],
+  ['JSON of Python', 'Tr0ub&<dör>', 'Tr0ub&<d\\u00f6r>'],
+  ['bytes of Go', key, Buffer.from(key, 'hex').join(' ')],
+  ['bytes of Rust', key, Buffer.from(key, 'hex').join(', ')],
+])('a secret is found in the %s', (_, secret, printed) => {
+  expect(new Redactor([secret]).text(`[${printed}]`)).toBe(`[${REDACTED}]`)
+})
+
 test('no known secret is left, however many there are and whatever they share', async () => {
   const secret = fc.stringMatching(/^(shared-start-)?[!-~]{2}[#%&][!-~]{3,40}$/).filter(it => !REDACTED.includes(it))
   await fc.assert(

@@ -67,20 +67,30 @@ export function redactError(error: unknown, redact: (text: string) => string): u
 function spellings(secret: string): string[] {
   const bare = secret.replace(/^(0x|Bearer |Basic )/, '').trim()
   if (/^([\da-f]{2}){8,}$/i.test(bare)) {
-    const inBase64 = [Buffer.from(bare, 'hex'), Buffer.from(bare)].flatMap(base64Spellings)
-    return [secret, bare, bare.toLowerCase(), bare.toUpperCase(), ...inBase64]
+    const bytes = Buffer.from(bare, 'hex')
+    const inBase64 = [bytes, Buffer.from(bare)].flatMap(base64Spellings)
+    // JSON, Rust and Go print a list of bytes in these ways.
+    const asLists = [',', ', ', ' '].map(between => bytes.join(between))
+    return [secret, bare, bare.toLowerCase(), bare.toUpperCase(), ...inBase64, ...asLists]
   }
   // A password that was found in a URL is encoded already.
   return [bare, decodeUrl(bare)].flatMap(text => [
     text,
     // A URL has its host in lower case.
     ...(/^(?=.*\d)[\w-]+$/.test(text) ? [text.toLowerCase()] : []),
-    JSON.stringify(text).slice(1, -1),
+    ...jsonSpellings(text),
     encodeURIComponent(text.toWellFormed()),
     new URLSearchParams({ '': text }).toString().slice(1),
     Buffer.from(text).toString('hex'),
     ...base64Spellings(Buffer.from(text)),
   ])
+}
+
+/** Returns how the text looks within JSON. By default, Go also escapes the signs of HTML, and Python all but ASCII. */
+function jsonSpellings(text: string): string[] {
+  const plain = JSON.stringify(text).slice(1, -1)
+  const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+  return [plain, plain.replace(/[<>&]/g, escaped), plain.replace(/[^ -~]/g, escaped)]
 }
 
 /**

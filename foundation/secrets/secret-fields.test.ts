@@ -100,3 +100,10 @@ test('takes a typed number for its digits', () => {
   expect(redacted(document)).toEqual({ files: { 'a.json': { rate: '!number 1.0', pin: REDACTED } } })
   expect(secretsIn(document)).toEqual(['81726354091827364554'])
 })
+
+test('takes a list of bytes for a key, except in the settings', () => {
+  const bytes = [...Buffer.from(key, 'hex')]
+  const document = { files: { 'id.json': { bytes, ports: [80, 81] }, 'genesis.json': { bytes } } }
+  expect(redacted(document)).toEqual({ files: { ...document.files, 'id.json': { bytes: REDACTED, ports: [80, 81] } } })
+  expect(new Redactor(secretsIn(document, isSettings)).text(key)).toBe(REDACTED)
+})

@@ -7,7 +7,7 @@ import { tryParseJson } from '../json/json.ts'
 import { typedDigits } from '../json/typed-number.ts'
 import { namesPassword, replacedBy, replaceInArgument, replaceInNodeUrl, replaceUrlSecrets } from './credentials.ts'
 import { isOnlyPlaceholders, isOrdinary, isQuantity } from './ordinary-values.ts'
-import { isProgram, secretsOfField, secretsOfText } from './secret-values.ts'
+import { isBytes, isProgram, secretsOfField, secretsOfText } from './secret-values.ts'
 import { type Replace, replaceKeysOfUrl } from './url-keys.ts'
 
 /** Tells whether the file with this path holds public settings. */
@@ -97,11 +97,11 @@ export function mapFields(value: unknown, replace: (field: string, inner: unknow
   return copy ?? value
 }
 
-/** `replace` also gets the name of the field that holds each text. */
+/** `replace` also gets the name of the field that holds each text. A list of bytes counts as one text. */
 function mapStrings(value: unknown, replace: (text: string, name: string) => string, name = ''): unknown {
-  if (typeof value === 'string') {
+  if (typeof value === 'string' || isBytes(value)) {
     // Only the digits of a typed number can be secret, and never its prefix.
-    const text = typedDigits(value) ?? value
+    const text = typeof value === 'string' ? (typedDigits(value) ?? value) : JSON.stringify(value)
     const replaced = replace(text, name)
     return replaced === text ? value : replaced
   }

@@ -35,7 +35,7 @@ export function secretsOfValue(written: string): string[] {
   const value = written.trim()
   const document = /^[[{]/.test(value) ? tryParseJson(value) : undefined
   // Solana's tools write a key as a list of its bytes.
-  if (isBytes(document)) return [value, document.join(), document.join(', '), Buffer.from(document).toString('hex')]
+  if (isBytes(document)) return [value, Buffer.from(document).toString('hex')]
   if (document !== undefined) return secretsOfData(document)
   if (isOrdinary(value)) return []
   if (value.includes('\n')) return value.split('\n').flatMap(line => secretsOfLine(line.trim()))
@@ -112,5 +112,6 @@ const partsOfItem = (item: string): string[] =>
 const keysIn = (text: string): string[] =>
   (text.match(TOKEN) ?? []).filter(token => NOT_WORDS.test(token) && !isOrdinary(token))
 
-const isBytes = (value: unknown): value is number[] =>
+/** Whether the value may be a key that is written as a list of its bytes. */
+export const isBytes = (value: unknown): value is number[] =>
   Array.isArray(value) && value.length >= 32 && value.every(byte => Number.isInteger(byte) && byte >= 0 && byte < 256)

@@ -18,3 +18,12 @@ test('a state is restored although an earlier release has hidden other texts, un
   }
   expect(numberedSecrets(subject).restore(stored)).toEqual({ subject, state: ['some hunter2+'] })
 })
+
+test('a key that is a list of bytes is gone too, and comes back as a list', () => {
+  const key = Array.from({ length: 32 }, (_, index) => 200 + index)
+  const subject = { 'the experiment': { files: { 'id.json': { key } } } }
+  const stored = { subject, state: { key, heights: key.toReversed() } }
+  const { hide, restore } = numberedSecrets(subject)
+  expect(JSON.stringify(hide(stored))).not.toContain('200,201')
+  expect(restore(hide(stored))).toEqual(stored)
+})

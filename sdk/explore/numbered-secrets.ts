@@ -5,12 +5,26 @@ import { referencesIn } from '../../api/testnet/references.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { MIN_SECRET_CHARS } from '../../foundation/secrets/ordinary-values.ts'
 import { mapFields, secretFieldsOf } from '../../foundation/secrets/secret-fields.ts'
+import { isBytes } from '../../foundation/secrets/secret-values.ts'
 import { findPublic, findSettings, secretSeedOf } from '../../testnet/secrets.ts'
 
 const NUMBERED = /\(secret (\d+)\)/g
 
-const mapTexts = (value: unknown, replace: (text: string) => string): unknown =>
-  typeof value === 'string' ? replace(value) : mapFields(value, (_, inner) => mapTexts(inner, replace))
+/** A secret list of bytes is stored as an object with this one field, which has its number. */
+const BYTES = '(bytes)'
+
+/** A list of bytes counts as one text. */
+function mapTexts(value: unknown, replace: (text: string) => string): unknown {
+  if (typeof value === 'string') return replace(value)
+  const hidden = hiddenBytes(value)
+  const text = hidden ?? (isBytes(value) ? JSON.stringify(value) : undefined)
+  if (text === undefined) return mapFields(value, (_, inner) => mapTexts(inner, replace))
+  const replaced = replace(text)
+  if (replaced === text) return value
+  return hidden === undefined ? { [BYTES]: replaced } : JSON.parse(replaced)
+}
+
+const hiddenBytes = (value: unknown): string | undefined => (value as { [BYTES]?: string } | null | undefined)?.[BYTES]
 
 /**
  * Returns two functions for plain data that has the input files in its field `subject`. `hide` replaces the secrets of
@@ -41,6 +55,8 @@ export function numberedSecrets(subject: Readonly<Record<string, unknown>>) {
  * the release that stored it has hidden.
  */
 function numberedValues(stored: unknown, now: unknown): [number: string, value: string][] {
+  const hidden = hiddenBytes(stored)
+  if (hidden !== undefined) return isBytes(now) ? numberedValues(hidden, JSON.stringify(now)) : []
   if (typeof stored === 'object' && stored !== null)
     return Object.entries(stored).flatMap(([field, inner]) =>
       numberedValues(inner, (now as Record<string, unknown> | undefined)?.[field]),
