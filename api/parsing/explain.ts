@@ -1,6 +1,9 @@
 // Turns the issues that a schema found into sentences: what is wrong, and how to fix it.
 import { closest, distance } from 'fastest-levenshtein'
 import type { z } from 'zod'
+import { replaceInArgument, replaceInNodeUrl } from '../../foundation/secrets/credentials.ts'
+import { REDACTED } from '../../foundation/secrets/redaction.ts'
+import { isFieldForSecrets } from '../../foundation/secrets/secret-fields.ts'
 import { formatPath, type Path, type RuleViolation } from './errors.ts'
 import { describedAt, fieldsAt, schemaAt } from './schema-walk.ts'
 import { unitFix } from './unit-fixes.ts'
@@ -10,6 +13,8 @@ export type FieldHint = (path: Path, value: unknown) => string | undefined
 
 /** Longer names are not compared, because the cost of an edit distance grows with the product of the two lengths. */
 const MAX_COMPARED_CHARS = 64
+/** A message quotes only the start of a text, so only this much of it is searched for secrets. */
+const MAX_SEARCHED_CHARS = 1_024
 /** Lists of valid names longer than this are cut. */
 const MAX_LISTED_NAMES = 16
 
@@ -49,7 +54,10 @@ export function explain(issue: Issue, schema: z.ZodType, document: unknown, hint
         value === null && typeof path.at(-1) === 'string' && schemaAt(schema, path)?.safeParse({}).success === true
       const hinted = nameOf(value) === 'fields' ? hint(path, value) : undefined
       const empty = isEmpty ? `write \`${path.at(-1)}: {}\`` : ''
-      return violation(`expected ${title ?? expected}, got ${nameOf(value)}`, hinted ?? (fix || empty || plain))
+      return violation(
+        `expected ${title ?? expected}, got ${safeNameOf(value, path)}`,
+        hinted ?? (fix || empty || plain),
+      )
     }
     case 'invalid_value': {
       const values = issue.values.map(String)
@@ -69,14 +77,17 @@ export function explain(issue: Issue, schema: z.ZodType, document: unknown, hint
     }
     case 'invalid_format':
     case 'invalid_union':
-      return violation(`${issue.message}, got ${quote(value)}`, write || 'write it in that form')
+      return violation(`${issue.message}, got ${safeNameOf(value, path)}`, write || 'write it in that form')
     case 'invalid_key':
       return violation(
         `${quote(path.at(-1))}: ${issue.issues[0]?.message ?? issue.message}`,
         write || 'correct its name',
       )
     case 'custom':
-      return violation(nameOf(value) === 'fields' ? issue.message : `${quote(value)} ${issue.message}`, write)
+      return violation(
+        nameOf(value) === 'fields' ? issue.message : `${safeNameOf(value, path)} ${issue.message}`,
+        write,
+      )
     default:
       return violation(issue.message, write)
   }
@@ -147,6 +158,16 @@ function nameOf(value: unknown): string {
   if (Array.isArray(value)) return 'a list'
   if (typeof value === 'object') return 'fields'
   return quote(value)
+}
+
+/** Works like `nameOf`, but shows no secret, because the message may reach the log of a CI job. */
+function safeNameOf(value: unknown, path: Path): string {
+  const maybeSecret = path.some(part => isFieldForSecrets(String(part)))
+  if (typeof value !== 'string') return maybeSecret && typeof value === 'number' ? 'a number' : nameOf(value)
+  if (maybeSecret) return 'a text'
+  const hide = (): string => REDACTED
+  const start = value.slice(0, MAX_SEARCHED_CHARS)
+  return quote(path.at(-1) === 'url' ? replaceInNodeUrl(start, hide) : replaceInArgument(start, '', hide))
 }
 
 const quote = (value: unknown): string => {

@@ -290,3 +290,17 @@ test('any text is a list of documents or an InputError whose places are in the t
     { numRuns: 300 },
   )
 })
+
+test.each([
+  "client: { exec: { command: [a], api: { url: 'http://{host}', headers: 'X-Team: MadeUp4711' } } }",
+  'client: { env: DATABASE=MadeUp4711 }',
+  'client: { files: MadeUp4711 }',
+  "client: { exec: { command: 'node --password=MadeUp4711' } }",
+  'client: { exec: { command: [a], accounts: [{ address: a, privateKey: 47114711471147114711 }] } }',
+  "nodes: [{ name: a, url: 'wss://me:MadeUp4711@rpc.example/v2/MadeUp4711MadeUp4711' }]",
+  "nodes: [{ name: a, url: 'rpc.example/v2/MadeUp4711MadeUp4711' }]",
+])('an error quotes no secret of %s', fields => {
+  const problems = lines(`${head}spec:\n  groups:\n    - { name: m, role: miner, ${fields} }\n`)
+  expect(problems).not.toEqual([])
+  expect(problems.join()).not.toMatch(/MadeUp|4711/)
+})

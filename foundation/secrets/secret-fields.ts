@@ -21,6 +21,10 @@ const VALUE_FIELDS: ReadonlySet<string> = new Set(['env', 'headers', 'keys', 'to
 /** These fields hold files by their paths. */
 const FILE_FIELDS: ReadonlySet<string> = new Set(['files', 'initial'])
 
+/** Whether a field with this name is meant for keys, variables, headers or files. */
+export const isFieldForSecrets = (field: string): boolean =>
+  KEY_FIELDS.has(field) || VALUE_FIELDS.has(field) || FILE_FIELDS.has(field)
+
 /** Returns the document with each secret replaced. It shares the parts that do not change. */
 export function replaceSecrets<T>(document: T, isSettings: IsSettings, replace: Replace): T {
   const inKey = (text: string): string => (isOnlyPlaceholders(text) ? text : replace(text))
