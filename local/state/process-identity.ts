@@ -70,7 +70,9 @@ function linuxIdentity(pid: number): string | undefined {
 
 function psIdentity(pid: number): string | undefined {
   try {
-    const line = execFileSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], { encoding: 'utf8' }).trim()
+    // All commands must get the same text, whatever their time zone and language.
+    const env = { PATH: process.env.PATH, TZ: 'UTC0', LC_ALL: 'C' }
+    const line = execFileSync('ps', ['-o', 'stat=,lstart=', '-p', String(pid)], { encoding: 'utf8', env }).trim()
     if (line === '' || line.startsWith('Z')) return undefined
     return line.slice(line.indexOf(' ')).trim()
   } catch {
