@@ -138,7 +138,7 @@ module.exports = {
     {
       name: 'take-down-is-the-command-down',
       severity: 'error',
-      from: { pathNot: ['^sdk/local/(driver|up)\\.ts$', '^local/stop/abandoned\\.ts$', '^test/'] },
+      from: { pathNot: ['^sdk/local/(driver|up)\\.ts$', '^local/stop/abandoned\\.ts$', '^test/', tests] },
       to: { path: '^local/stop/take-down\\.ts$' },
     },
     {
