@@ -92,7 +92,7 @@ test.each([
   [{ fromEnv: 'MADE_UP_NONE' }, /privateKey: the variable MADE_UP_NONE is not set.*add a line MADE_UP_NONE=/s],
   [{ fromEnv: 'MADE_UP_EMPTY' }, /MADE_UP_EMPTY is not set, or is empty/],
   [{ fromEnv: 'toString' }, /toString is not set/],
-  [{ fromFile: 'none' }, /none does not exist.*relative to this file/s],
+  [{ fromFile: 'none' }, /none does not exist.*or correct the path/s],
   [{ fromEnv: KEY }, /is not a valid reference/],
   [{ fromEnv: 'MADE_UP_KEY', fromFile: 'key' }, /is not a valid reference/],
   [{ fromEnv: 'MADE_UP_KEY', hdPath: 'm/0' }, /the variable MADE_UP_KEY has no mnemonic/],

@@ -80,10 +80,9 @@ export class ReferenceReader {
       return isWhole ? text : text.replace(/[\r\n]+$/, '')
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
-      const fix = 'put the value into a text file there, or correct the path, which is relative to this file'
       throw new UsageError(
         error.message.replace(path, () => shownPath(path)),
-        fix,
+        'put the value into a text file there, or correct the path',
       )
     }
   }
