@@ -112,7 +112,7 @@ export const podContents = {
   env: list(
     variable,
     64,
-    'Variables from Secrets and ConfigMaps, for all commands of a node. On one machine, containers get those with a `value`, and processes have the variables of `trellis up` instead.',
+    'Variables from Secrets and ConfigMaps, for all commands of a node. On one machine, containers get those with a `value`, and processes get none. Use `client.env` for them.',
   ),
   envFrom: list(variables, 16, 'Whole Secrets and ConfigMaps as variables. Ignored outside a cluster.'),
   volumes: list(volume, 16, `Further volumes, each with one of ${volumeKinds.join(', ')}. Ignored outside a cluster.`),

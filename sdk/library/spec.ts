@@ -2833,7 +2833,7 @@ interface SpecDefaultsPod {
    */
   imagePullPolicy?: 'Always' | 'IfNotPresent' | 'Never'
   /**
-   * Variables from Secrets and ConfigMaps, for all commands of a node. On one machine, containers get those with a `value`, and processes have the variables of `trellis up` instead. At most 64 items.
+   * Variables from Secrets and ConfigMaps, for all commands of a node. On one machine, containers get those with a `value`, and processes get none. Use `client.env` for them. At most 64 items.
    *
    * @maxItems 64
    */
