@@ -62,6 +62,7 @@ test.each<[OutputKind, string | Uint8Array]>([
   ['record', gzipSync(recordText)],
   ['report', verdictHtml(record, verdict)],
   ['report', comparisonHtml(suite)],
+  ['report', verdictHtml(record, verdict).replace('><head>', '>\n<head>')],
   ['result', verdictJson(verdict)],
   ['result', verdictJson(suite)],
   ['junit', verdictJunit(verdict, 1)],

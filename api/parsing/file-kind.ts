@@ -62,7 +62,7 @@ const signatures: readonly (readonly [keyof typeof kinds, RegExp])[] = [
   ['archive', /^(PK\x03\x04|.{257}ustar)/s],
   ['utf-16', /^(\xff\xfe|\xfe\xff)/],
   ['binary', /\0/],
-  ['report', /^<!doctype html>\n<html lang="en"><head>.{0,200}default-src 'none'; style-src 'sha256-/s],
+  ['report', /^<!doctype html>\n<html lang="en">\n?<head>.{0,200}default-src 'none'; style-src 'sha256-/s],
   ['html', /^\s*<(!doctype html|html)/i],
   ['junit', /^(<\?xml[^>]*>\s*)?<testsuites?[ >]/],
   ['xml', /^<\?xml/],
