@@ -2,7 +2,7 @@
 // placeholders each of them takes.
 import { distance } from 'fastest-levenshtein'
 import { listPlaceholders, nodePlaceholders, placeholdersIn } from '../client/placeholders.ts'
-import { MAX_FIELD_DEPTH, type Path, type RuleViolation } from '../parsing/errors.ts'
+import { type Path, patternText, type RuleViolation } from '../parsing/errors.ts'
 import { valueAt } from '../parsing/explain.ts'
 
 /**
@@ -33,13 +33,7 @@ const nameFields = ['(labels|nodeSelector)', '(pod|runnerPod).(volumes|affinity|
 
 function matcherOf(fields: readonly string[]): (path: Path) => boolean {
   const pattern = new RegExp(`/(${fields.join('|').replaceAll('.', '/').replaceAll('*', '[^/]*')})/`)
-  return path =>
-    pattern.test(
-      `/${path
-        .slice(0, MAX_FIELD_DEPTH)
-        .map(part => String(part).replaceAll('/', '_'))
-        .join('/')}/`,
-    )
+  return path => pattern.test(patternText(path))
 }
 const takesPlaceholders = matcherOf(placeholderFields)
 const takesVariables = matcherOf(variableFields)

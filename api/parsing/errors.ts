@@ -62,3 +62,13 @@ export function formatProblem(problem: Problem): string {
 /** Returns where the problem is, as in `file.yaml:12:7`. */
 export const formatPlace = ({ file, line, column }: Problem): string =>
   [file, line, column].filter(part => part !== undefined).join(':')
+
+/** No field of a schema has a longer name. */
+const MAX_FIELD_CHARS = 32
+
+/** Returns a path as `/spec/groups/0/`, against which patterns are matched. The text is short, whatever the keys are. */
+export const patternText = (path: Path): string =>
+  `/${path
+    .slice(0, MAX_FIELD_DEPTH)
+    .map(part => String(part).slice(0, MAX_FIELD_CHARS).replaceAll('/', '_'))
+    .join('/')}/`

@@ -192,6 +192,7 @@ describe('bounds', () => {
   test.each([
     ['keys', keys(MAX_KEYS + 2).join('\n'), /^demo\.yaml:3000\d:\d+: has a mapping with more than 30000 keys/],
     ['keys in braces', `{${keys(MAX_KEYS + 1).join()}}`, /^demo\.yaml:1:\d+: has a mapping with more than 30000/],
+    ['tokens', `a: [${'1,'.repeat(500_000)}]`, /^demo\.yaml:1:4000\d\d: has more than 400000 tokens/],
     ['empty documents', '---\n'.repeat(100_000), /^demo\.yaml:2001:\d+: has more than 2000 documents/],
     ['merges', `${'{<<: '.repeat(400)}{${keys(5_000).join()}}${'}'.repeat(400)}`, /aliases and merges repeat more/],
     ['repeated text', `a: &a ${'x'.repeat(500_000)}\nb: [${'*a,'.repeat(40)}]`, /:2:\d+: .* 16777216 characters/],

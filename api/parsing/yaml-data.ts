@@ -12,12 +12,10 @@ import {
   type YAMLSeq,
 } from 'yaml'
 import { formatPath, InputError, MAX_FIELD_DEPTH, type Problem } from './errors.ts'
+import { countRepeatedValues, MAX_REPEATED_VALUES, TOO_MANY_REPEATS } from './yaml-aliases.ts'
 import { readNumber } from './yaml-numbers.ts'
-import { MAX_DEPTH, MAX_INPUT_CHARS, MAX_KEYS, TOO_DEEP, TOO_MANY_KEYS, type YamlFile } from './yaml-syntax.ts'
+import { MAX_DEPTH, MAX_KEYS, TOO_DEEP, TOO_MANY_KEYS, type YamlFile } from './yaml-syntax.ts'
 
-/** All aliases of a file together may repeat this many values, and texts of this length. That stops an alias bomb. */
-const MAX_REPEATED_VALUES = 1_000_000
-const MAX_REPEATED_CHARS = 16 * MAX_INPUT_CHARS
 /** A document's further mistakes are not collected. */
 const MAX_MISTAKES = 100
 
@@ -51,11 +49,12 @@ export class DataReader {
   /** The value of the `<<` that is being read. If it is a list, the indexes of its items are no part of a path. */
   #mergedList: unknown
   #depth = 0
-  #repeatedValues = 0
-  #repeatedChars = 0
+  #repeatedValues: number
 
-  constructor({ problemAt }: YamlFile) {
-    this.#problemAt = problemAt
+  /** @throws InputError if the aliases repeat too much */
+  constructor(yaml: YamlFile) {
+    this.#problemAt = yaml.problemAt
+    this.#repeatedValues = countRepeatedValues(yaml)
   }
 
   /** @throws InputError past a limit, or for an alias that cannot be expanded */
@@ -99,23 +98,9 @@ export class DataReader {
     return value
   }
 
-  /** Notes the anchor of a node that is read for the first time, and counts one that an alias repeats. */
+  /** Notes the anchor of a node that is read for the first time. */
   #visit(node: Node): void {
-    if (!this.#alias) {
-      if (node.anchor) this.#anchors.set(node.anchor, node)
-      return
-    }
-    this.#countRepeated(this.#alias, 1, isScalar(node) ? (node.source?.length ?? 0) : 0)
-  }
-
-  #countRepeated(at: unknown, values: number, chars: number): void {
-    this.#repeatedValues += values
-    this.#repeatedChars += chars
-    if (this.#repeatedValues > MAX_REPEATED_VALUES || this.#repeatedChars > MAX_REPEATED_CHARS)
-      throw this.#refusal(at, {
-        message: `its aliases and merges repeat more than ${MAX_REPEATED_VALUES} values or ${MAX_REPEATED_CHARS} characters`,
-        fix: 'repeat less, and nest fewer aliases in each other',
-      })
+    if (node.anchor && !this.#alias) this.#anchors.set(node.anchor, node)
   }
 
   #targetOf(alias: Alias): Node {
@@ -148,7 +133,8 @@ export class DataReader {
     for (const { key, value } of pairs) {
       if (isMergeKey(key)) {
         const merged = this.#merged(key, value).flatMap(source => Object.entries(source))
-        this.#countRepeated(this.#alias ?? key, merged.length, 0)
+        this.#repeatedValues += merged.length
+        if (this.#repeatedValues > MAX_REPEATED_VALUES) throw this.#refusal(this.#alias ?? key, TOO_MANY_REPEATS)
         for (const [name, each] of merged) if (!fields.has(name)) fields.set(name, each)
       } else {
         const name = this.#name(key)
@@ -164,8 +150,9 @@ export class DataReader {
 
   #name(key: unknown): string {
     const node = isAlias(key) ? this.#targetOf(key) : key
-    if (isScalar(node)) this.#visit(node)
-    else if (node)
+    if (isScalar(node)) {
+      if (node === key) this.#visit(node)
+    } else if (node)
       this.#note(
         key,
         'has a mapping or a list as a key',

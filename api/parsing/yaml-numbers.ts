@@ -1,7 +1,7 @@
 // Decides what a number without quotes means, by how it is written and where it stands (docs/reference/input.md). Pure.
 import { exactNumber, isLargeInteger, isRounded } from '../../foundation/json/exact-json.ts'
 import { typedNumber } from '../../foundation/json/typed-number.ts'
-import { MAX_FIELD_DEPTH, type Path, type RuleViolation } from './errors.ts'
+import { type Path, patternText, type RuleViolation } from './errors.ts'
 
 export type NumberReading = { readonly value: number | string } | Pick<RuleViolation, 'message' | 'fix'>
 
@@ -26,10 +26,7 @@ const openFields = [
 
 /** Returns who reads the value at this path, or undefined if the schema gives it a type. */
 export function readerAt(path: Path): (typeof openFields)[number][0] | undefined {
-  const text = `/${path
-    .slice(0, MAX_FIELD_DEPTH)
-    .map(part => String(part).replaceAll('/', '_'))
-    .join('/')}/`
+  const text = patternText(path)
   return openFields.find(([, pattern]) => pattern.test(text))?.[0]
 }
 

@@ -9,6 +9,11 @@ const MAX_YAML_DOCUMENTS = 2_000
 /** The YAML library is recursive, and overflows the stack when it writes a document of 700 levels. */
 export const MAX_DEPTH = 500
 export const MAX_KEYS = 30_000
+/**
+ * The time of parsing grows with the tokens: keys, values, signs, comments, runs of spaces and line breaks. This many
+ * take about a second. A genesis of the largest size has half as many.
+ */
+const MAX_TOKENS = 400_000
 /** Only this many syntax errors of a document are reported, because later ones mostly follow from the first. */
 const MAX_SYNTAX_PROBLEMS = 3
 
@@ -60,8 +65,11 @@ function tokensOf(text: string, lines: LineCounter, problemAt: YamlFile['problem
     new InputError([problemAt(parser.offset + ahead, message, fix)])
   const tokens: CST.Token[] = []
   let documents = 0
+  let words = 0
   let isPlainScalar = false
   for (const word of new Lexer().lex(text)) {
+    if (word !== CST.SCALAR && ++words > MAX_TOKENS)
+      throw refusal(`has more than ${MAX_TOKENS} tokens (keys, values, signs and spaces)`, TOO_MANY_KEYS.fix)
     const falseSpace = isPlainScalar ? word.search(FALSE_SPACE) : -1
     if (falseSpace >= 0) {
       for (const { index } of word.matchAll(/\n/g)) lines.addNewLine(parser.offset + index + 1)
