@@ -1,5 +1,5 @@
 import { once } from 'node:events'
-import { Agent, createServer, get, type Server } from 'node:http'
+import { Agent, createServer, get, request, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
@@ -79,4 +79,14 @@ test.each([
     text((await once(get({ host, port, agent, headers: { host: 'page.example' } }), 'response'))[0])
   const first = await ask()
   expect([first.split(/[: ]/)[0], await ask()]).toEqual([seen, first])
+})
+
+test("answers a call that offers HTTP/2, as Java's HttpClient sends it", async () => {
+  const client = createServer((call, response) => call.pipe(response))
+  const port = await listen(createMethodFilter({ host, port: await listen(client), closedMethods: ['a'] }))
+  const headers = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': 'AAMAAABk' }
+  const call = async (body: string) =>
+    text((await once(request({ host, port, method: 'POST', headers }).end(body), 'response'))[0])
+  expect(await call('{"method":"b"}')).toBe('{"method":"b"}')
+  expect(await call('{"method":"a"}')).toContain('is closed to applications')
 })

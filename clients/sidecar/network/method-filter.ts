@@ -64,9 +64,12 @@ function agentOf(caller: Duplex, hasTls: boolean): http.Agent {
 /** Returns a server that does not listen yet. @throws the system's error for the files of TLS */
 export function createMethodFilter(client: FilteredPort): http.Server {
   const { tls } = client
+  // Java's HttpClient offers an upgrade to HTTP/2 with each call, which then stays with HTTP/1.1.
+  const shouldUpgradeCallback = ({ headers }: http.IncomingMessage): boolean =>
+    headers.upgrade?.toLowerCase() === 'websocket'
   const server = tls
-    ? https.createServer({ cert: readFileSync(tls.certificate), key: readFileSync(tls.key) })
-    : http.createServer()
+    ? https.createServer({ shouldUpgradeCallback, cert: readFileSync(tls.certificate), key: readFileSync(tls.key) })
+    : http.createServer({ shouldUpgradeCallback })
   server.maxConnections = MAX_CONNECTIONS
   server.keepAliveTimeout = KEEP_ALIVE_MS
   server.on(
