@@ -9,6 +9,7 @@ import type { Testnet } from '../../api/testnet/testnet.ts'
 import { commandEndOf } from '../../chaos/target/command-end.ts'
 import type { Commands } from '../../chaos/target/target.ts'
 import { requestSender } from '../../clients/checks/user-requests.ts'
+import { withNode } from '../../foundation/programs/node-command.ts'
 import { secretsOfVariables } from '../../foundation/secrets/secret-values.ts'
 import { execHere } from '../../local/exec.ts'
 import { readNodeConfig } from '../../local/state/node-config.ts'
@@ -55,8 +56,9 @@ export function localCommands(folder: string, record: TestnetRecord, { ofOthers,
     run: ({ command }, request) => {
       const node = nodeAccessOf(access, request.node)
       const keepsDaemons = hasAttachedNodes(record) && !request.onOutput
+      const words = withNode(command, inherited)
       const variables = { ...ofOthers, ...environmentAt(access, node) }
-      return execHere(inherited, keepsDaemons)(command, { ...request, env: variables, mergesOutput: true }).then(
+      return execHere(inherited, keepsDaemons)(words, { ...request, env: variables, mergesOutput: true }).then(
         commandEndOf,
       )
     },
