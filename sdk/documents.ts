@@ -11,6 +11,7 @@ import { type Testnet, testnetSchema } from '../api/testnet/testnet.ts'
 import { parseResources, type Resource } from '../chaos/experiment/resources.ts'
 import type { ChaosExperiment } from '../chaos/experiment/schema.ts'
 import { packageFolder } from '../foundation/package-folder.ts'
+import { checkVariableNames } from '../testnet/network/check-variables.ts'
 import { UsageError } from './errors.ts'
 import { readInput } from './input-file.ts'
 import { testnetKindIn } from './presets.ts'
@@ -45,6 +46,8 @@ export function readTestnetFile(
   const values = all.map(({ value }) => value)
   const problems = all.flatMap(({ value, problem }) => checkAmong(value, values).map(problem))
   if (problems.length > 0) throw new InputError(problems)
+  const misspelt = all.flatMap(({ value, problem }) => checkVariableNames(value, values).map(problem))
+  if (misspelt.length > 0) throw new InputError(misspelt)
   const testnet = joinTestnets(values)
   const [firstDocument, ...otherDocuments] = all
   const first = firstDocument.plain as TestnetFile['written']

@@ -49,6 +49,11 @@ test.each<[string, object, RegExp]>([
     chain({}, { args: ['{TRELLIS_ZONE_RPC_URL}'] }),
     /not a placeholder/,
   ],
+  [
+    'a misspelt variable in a service',
+    chain({ services: [{ name: 's', uses: 'v-0', command: ['echo', '{TRELLIS_V_0_RPC_URL}', '{TRELLIS_RPC_ULR}'] }] }),
+    /^[^\n]*\{TRELLIS_RPC_ULR\} is not a variable.*TRELLIS_RPC_URL/,
+  ],
   ['a bridge to itself', chain({ bridges: [{ name: 'b', ibc: {} }] }), /needs two testnets/],
   [
     'IBC on a chain without accounts',
@@ -98,10 +103,17 @@ test('relayers that share a chain get different accounts', () => {
 
 test('a client gets the outputs of the chain on which it depends, and an unknown one is refused', () => {
   const withArgument = (word: string) =>
-    read({ top: chain({ dependsOn: ['hub/v-0'] }, { args: [word, '{{home}}'] }), hub: chain() })
+    read({
+      top: chain({ dependsOn: ['hub/v-0'] }, { args: [word, '{{home}}'] }),
+      hub: chain({ services: [setup('portal', 'v-0')] }),
+    })
   const { groups } = withUsedTestnets(withArgument('{TRELLIS_HUB_PORTAL_ADDRESS}'), usedOf('hub')).spec
   expect(groups[0]!.client!.args).toEqual(['0x1', '{{home}}'])
-  expect(() => assertKnownVariables(withArgument('{TRELLIS_HUB_PORTAL}'), usedOf('hub'))).toThrow('is not a variable')
+  expect(() => assertKnownVariables(withArgument('{TRELLIS_HUB_PORTAL_ADRESS}'), usedOf('hub'))).toThrow(
+    'is not a variable',
+  )
+  expect(() => withArgument('{TRELLIS_HUB_RCP_URL}')).toThrow(/is not a variable.*TRELLIS_HUB_RPC_URL/)
+  expect(() => withArgument('{TRELLIS_HUB_PORTEL_ADDRESS}')).toThrow('is not a variable')
 })
 
 function plan(...faults: object[]) {

@@ -223,8 +223,8 @@ const portPlaceholders = (client: ClientSettings, spec: Spec): string[] =>
   portsOf(client, spec).map(([name]) => `port.${name}`)
 
 /**
- * Returns the placeholders that name variables of other testnets. They are all accepted, because only a running testnet
- * shows which variables it has.
+ * Returns the placeholders that name variables of other testnets. They are checked with the other Testnets of the file
+ * (testnet/network/check-variables.ts).
  */
 const foreignPlaceholders = (client: ClientSettings, spec: Spec): string[] =>
   placeholdersIn(client).filter(name => isOfDependency(name, spec))

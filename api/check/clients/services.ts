@@ -104,7 +104,7 @@ function checkPorts({ ports = {} }: ServiceSettings): RuleViolation[] {
 
 /** Returns the placeholders that these texts of the service may contain. */
 export function servicePlaceholders({ ports = {} }: ServiceSettings, texts: unknown): string[] {
-  // The sidecar refuses a variable that does not exist, because some depend on what the nodes report.
+  // The variables are checked with the other Testnets of the file (testnet/network/check-variables.ts).
   const variables = placeholdersIn(texts).filter(isVariableName)
   return ['name', 'home', 'host', ...Object.keys(ports).map(name => `port.${name}`), ...variables]
 }
