@@ -1,16 +1,19 @@
 // Tells the secrets of a Testnet from what is public about it (ADR 15). Pure.
 
-import { referencedValues } from '../api/testnet/references.ts'
+import { referencedValues, withReferences } from '../api/testnet/references.ts'
 import { isSettingsFile, settingsFilesOf } from '../api/testnet/settings-files.ts'
 import { testnetsIn } from '../api/testnet/several-testnets.ts'
 import type { WrittenTestnet } from '../chaos/explore/candidate.ts'
 import { MAX_RUN_NODES } from '../chaos/model/testnet-facts.ts'
 import { CHAIN_FILE } from '../clients/presets/exec.ts'
+import { mayHaveCredential } from '../foundation/secrets/credentials.ts'
 import { type IsSettings, secretsIn } from '../foundation/secrets/secret-fields.ts'
 import { secretsOfText } from '../foundation/secrets/secret-values.ts'
 
 /** A shorter seed can be guessed anyway. It is kept, so that the files can repeat the run. */
 const MIN_SECRET_SEED_CHARS = 16
+/** A value of this length may be a key, whatever its field is called. */
+const MIN_KEY_CHARS = 32
 
 /** Returns the test for the settings files of a Testnet and of the others of its file. */
 export function findSettings(testnet: WrittenTestnet | undefined): IsSettings {
@@ -32,12 +35,34 @@ export const secretsOfTestnet = (testnet: WrittenTestnet): string[] => [
 
 /**
  * Returns the test for texts that every report shows anyway: the names in the data, with those of the nodes of a group
- * and of a fault's repetitions, and the ids of nodes, validators and accounts.
+ * and of a fault's repetitions, the ids of nodes, validators and accounts, and the settings in `testnet`.
  */
-export function findPublic(data: unknown): (text: string) => boolean {
-  const all = namesIn(data).join('\n').toLowerCase()
-  return text => all.includes(text.toLowerCase().replace(/^0x/, ''))
+export function findPublic(data: unknown, testnet?: WrittenTestnet): (text: string) => boolean {
+  const all = namesIn([data, testnet]).join('\n').toLowerCase()
+  const settings = testnet ? settingsTextOf(testnet) : ''
+  return text => all.includes(text.toLowerCase().replace(/^0x/, '')) || isSetting(text, settings)
 }
+
+/** Returns the settings that are written in a Testnet, in `chain` and in the settings files, with a line for each. */
+function settingsTextOf(testnet: WrittenTestnet): string {
+  const isSettings = findSettings(testnet)
+  const contents = testnetsIn(withReferences(testnet)).flatMap(({ spec: { chain, groups, services = [] } }) => {
+    // A client may be just the name of a preset, which has no such field.
+    const programs = [...groups.map(({ client }) => client), ...services] as ({ files?: object } | undefined)[]
+    const files = programs.flatMap(program => Object.entries(program?.files ?? {}))
+    return [chain, ...files.filter(([path]) => isSettings(path)).map(([, content]) => content)]
+  })
+  return contents.map(content => (typeof content === 'string' ? content : JSON.stringify(content, null, 1))).join('\n')
+}
+
+/**
+ * A variable often repeats a setting, as CHAIN_ID does, and a run cannot be repeated without that value. But a key or a
+ * password stays secret, even if a settings file has it.
+ */
+const isSetting = (text: string, settings: string): boolean =>
+  text.length < MIN_KEY_CHARS &&
+  settings.includes(text) &&
+  !settings.split('\n').some(line => line.includes(text) && mayHaveCredential(line))
 
 function namesIn(value: unknown): string[] {
   if (typeof value !== 'object' || value === null) return []

@@ -91,7 +91,7 @@ export const notePreparedSecrets = (folder: string, record: TestnetRecord): void
 export function knownSecrets(folder: string, record: TestnetRecord, more: readonly string[] = []): string[] {
   const testnet = record.testnet as Testnet
   const archive = readSetup(folder, record)
-  const isPublic = findPublic([testnet, record.nodes, identitiesIn(archive)])
+  const isPublic = findPublic([record.nodes, identitiesIn(archive)], testnet)
   return [
     ...more,
     ...readNoted(folder),

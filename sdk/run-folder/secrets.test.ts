@@ -40,6 +40,31 @@ test('the settings files stay in the Testnet and in the logs, and other files ar
   expect(secrets.text(`${hash} Zk4Tq9Lm`)).toBe(`${hash} ${REDACTED}`)
 })
 
+test('a setting stays although a variable has the same value, unless it is a key or a password', () => {
+  const id = 'acme_9000-devnet1'
+  const password = 'Zk4Tq9Lm'
+  const key = '9f2c4e7a1b3d5f60718293a4b5c6d7e8'
+  const files = {
+    'config/genesis.json': { chain_id: id },
+    'config/config.toml': { signer: key, rpc_password: password },
+    'node.conf': 'db = postgres://chain:Xw7Rb5Nq1@db/chain',
+  }
+  const testnet = testnetOf({ settingsFiles: ['node.conf'], files })
+  const secrets = new RunSecrets({ testnet }, [id, password, key, 'Xw7Rb5Nq1'])
+  expect(secrets.documents(testnet).spec.groups[0]!.client!.files).toEqual({
+    'config/genesis.json': { chain_id: id },
+    'config/config.toml': { signer: REDACTED, rpc_password: REDACTED },
+    'node.conf': `db = postgres://chain:${REDACTED}@db/chain`,
+  })
+  expect(secrets.text(`${id} ${password} Xw7Rb5Nq1`)).toBe(`${id} ${REDACTED} ${REDACTED}`)
+})
+
+test('a secret with a colour code inside stays out of a record, and other colours stay', () => {
+  const secrets = new RunSecrets({}, ['Zq8-hunter-77-Wolf'])
+  expect(secrets.recorded({ output: 'A=Zq8-\x1b[31mhunter\x1b[m-77-Wolf' })).toEqual({ output: `A=${REDACTED}` })
+  expect(secrets.text('\x1b[31mZq8-hunter-77-Wolf\x1b[m')).toBe(`\x1b[31m${REDACTED}\x1b[m`)
+})
+
 test('a file of `spec.scripts` with a secret is named by its path', () => {
   const script = { path: './start.sh', text: 'echo Zk4Tq9Lm2X' }
   const testnet = testnetOf({}, { scripts: [script, { path: './signer', text: 'Xw7Rb5Nq1' }] })

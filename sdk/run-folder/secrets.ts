@@ -118,11 +118,11 @@ export class RunSecrets {
   /** Learns the secrets that are written in the documents, and those in `others`. */
   constructor({ testnet, experiment }: Partial<Candidate>, others: readonly string[] = []) {
     this.#isSettings = findSettings(testnet)
-    this.#isPublic = findPublic([testnet, experiment, { id: experiment?.spec.seed }])
+    this.#isPublic = findPublic([experiment, { id: experiment?.spec.seed }], testnet)
     this.learn([...others, ...(testnet ? secretsOfTestnet(testnet) : []), ...secretsIn(experiment, this.#isSettings)])
   }
 
-  /** Learns further secrets, except those that are the name of a node or of a fault. */
+  /** Learns further secrets, except the names of nodes and faults, and the settings of the chain. */
   learn(secrets: readonly string[]): void {
     for (const secret of secrets) if (!this.#isPublic(secret)) this.#redactor.learn(secret)
   }
