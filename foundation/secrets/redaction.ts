@@ -1,6 +1,7 @@
 // Removes secrets from text. It finds the secrets that it was told of, also in encodings such as hex and base64, and
 // other secrets by their form, such as a PEM key or a bearer token. Pure.
 import { unescape as decodeUrl } from 'node:querystring'
+import { withoutControls } from '../text/printable.ts'
 import { replaceUrlSecrets } from './credentials.ts'
 import { isCommon } from './ordinary-values.ts'
 import { SecretIndex } from './secret-index.ts'
@@ -37,8 +38,16 @@ export class Redactor {
       if (!isCommon(form)) this.#index.add(form, findsFragments && secret.includes(form))
   }
 
-  /** Returns the text without secrets. */
+  /** Returns the text without secrets. It loses its colours if one changes within a secret, as `grep` makes it. */
   text(text: string): string {
+    const safe = this.#replace(text)
+    const shown = withoutControls(safe)
+    if (shown === safe) return safe
+    const safeShown = this.#replace(shown)
+    return safeShown === shown ? safe : safeShown
+  }
+
+  #replace(text: string): string {
     // The known secrets go first, because a form may match only a part of one.
     const rest = this.#index.replace(text.replace(PEM, REDACTED), REDACTED)
     return (
