@@ -27,3 +27,9 @@ test('a key that is a list of bytes is gone too, and comes back as a list', () =
   expect(JSON.stringify(hide(stored))).not.toContain('200,201')
   expect(restore(hide(stored))).toEqual(stored)
 })
+
+test('the password `secret` does not damage the numbers of other secrets', () => {
+  const subject = { 'the experiment': { env: { A: 'hunter2+ and some more', DB_PASSWORD: 'secret' } } }
+  const { hide, restore } = numberedSecrets(subject)
+  expect(restore(hide({ subject }))).toEqual({ subject })
+})

@@ -38,8 +38,13 @@ export function numberedSecrets(subject: Readonly<Record<string, unknown>>) {
   const secrets = [...new Set([...secretFieldsOf(subject, findSettings(testnet)), ...ofTestnet])]
     .filter(secret => secret.length >= MIN_SECRET_CHARS && !isPublic(secret))
     .sort((a, b) => b.length - a.length)
-  const hideIn = (text: string): string =>
-    secrets.reduce((rest, secret, number) => rest.replaceAll(secret, `(secret ${number})`), text)
+  // Only the text between the marks is searched again, because a mark may contain another secret.
+  const hideIn = (text: string): string => {
+    const secret = secrets.find(each => text.includes(each))
+    if (secret === undefined) return text
+    const mark = `(secret ${secrets.indexOf(secret)})`
+    return text.split(secret).map(hideIn).join(mark)
+  }
   return {
     hide: <T>(value: T): T => (secrets.length > 0 ? (mapTexts(value, hideIn) as T) : value),
     restore<T extends { readonly subject: unknown }>(stored: T): T {
