@@ -103,9 +103,10 @@ export function knownSecrets(folder: string, record: TestnetRecord, more: readon
   ].filter(secret => !isPublic(secret))
 }
 
-/** Whether the testnet has clients or services. Built-in nodes alone get no secret of the user. */
+/** Whether the testnet has clients, attached or not, or services. Built-in nodes alone get no secret of the user. */
 export const runsPrograms = ({ testnet, nodes }: TestnetRecord): boolean =>
-  (testnet as Partial<Testnet> | undefined)?.spec !== undefined && nodes.some(({ address }) => address.client)
+  (testnet as Partial<Testnet> | undefined)?.spec !== undefined &&
+  nodes.some(({ address, origin }) => address.client ?? origin)
 
 /** Removes the testnet's secrets from an error that may quote one of its programs. */
 export function withoutKnownSecrets(folder: string, record: TestnetRecord, error: unknown): unknown {

@@ -1,5 +1,8 @@
 // A real client prints made-up secrets of every origin. No command shows them, and nothing that is shared has them.
+import { once } from 'node:events'
 import { globSync, readFileSync, statSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { nodeLogFile } from '../../local/state/state-folder.ts'
@@ -87,6 +90,41 @@ test('`nodes` and `status` quote the last words of a client without secrets', as
     const { stdout, stderr } = await cli.run(...command, 'leaky')
     expect(stdout + stderr).toContain('FATAL (redacted)')
     expect(leakedIn(stdout + stderr)).toEqual([])
+  }
+})
+
+test('no command shows the key that an attached node repeats in its refusal', async () => {
+  let isRefusing = false
+  let height = 0
+  await using server = createServer(({ url, headers }, response) => {
+    if (isRefusing) return void response.writeHead(401).end(`refused ${url} of ${headers['x-team']}`)
+    const at = Number(/block\/(\d+)/.exec(url ?? '')?.[1] ?? ++height)
+    response.end(JSON.stringify({ height: at, hash: `${at + 1}`.padStart(64, 'a'), parent: `${at}`.padStart(64, 'a') }))
+  }).listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/v2/${secrets.dotEnv}`
+  const api = { headers: { 'X-Team': secrets.listed }, head: { get: '/head' }, block: { get: '/block/{height}' } }
+  const spec = {
+    chain: { protocol: 'exec', promises: { finality: 'none' } },
+    groups: [{ name: 'node', role: 'miner', nodes: [{ name: 'far', url }], client: { exec: { api } } }],
+  }
+  await cli.up(JSON.stringify({ apiVersion: 'trellis.dev/v1alpha1', kind: 'Testnet', metadata: { name: 'far' }, spec }))
+  isRefusing = true
+  const shown = async (...command: string[]) => {
+    const { stdout, stderr } = await cli.run(...command)
+    return stdout + stderr
+  }
+  await expect.poll(() => shown('status', 'far'), { timeout: 60_000 }).toContain('HTTP 401')
+  const experiment = { kind: 'ChaosExperiment', metadata: { name: 'watch' }, spec: { testnet: 'far', faults: [] } }
+  const watch = cli.file('watch.yaml', JSON.stringify({ apiVersion: 'trellis.dev/v1alpha1', ...experiment }))
+  for (const command of [
+    ['status', 'far'],
+    ['nodes', 'far'],
+    ['chaos', 'run', watch],
+  ]) {
+    const text = await shown(...command)
+    expect(text).toContain('HTTP 401')
+    expect(leakedIn(text)).toEqual([])
   }
 })
 
