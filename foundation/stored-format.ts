@@ -1,7 +1,7 @@
 // The one way in which stored data names its version, and in which a later release opens it (ADR 9).
 
 import { CannotRunError } from './cannot-run-error.ts'
-import { BUILD_ID, RELEASE } from './programs/build-id.ts'
+import { BUILD_ID, RELEASE_VERSION } from './programs/build-id.ts'
 
 /** The program that wrote some data. One that runs from its sources knows neither its release nor its build. */
 interface Writer {
@@ -53,7 +53,7 @@ export class StoredFormat {
 
   /** Returns the data as it is to be stored: with the current version and this build, which replace any others. */
   stamp<Data extends object>(data: Data): StoredHeader & Data {
-    const header = { version: this.version, writtenBy: { release: RELEASE, build: BUILD_ID } }
+    const header = { version: this.version, writtenBy: { release: RELEASE_VERSION, build: BUILD_ID } }
     return { ...header, ...data, ...header }
   }
 

@@ -6,7 +6,7 @@ import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { testnetKind } from '../api/check/testnet.ts'
 import { escapePlaceholders, fill, placeholdersIn } from '../api/client/placeholders.ts'
 import { vary } from '../api/experiment/vary.ts'
-import { referencedValues, withoutValues, withReferences } from '../api/testnet/references.ts'
+import { referencedValues, withoutReferencedValues, withReferences } from '../api/testnet/references.ts'
 import { testnetSchema } from '../api/testnet/testnet.ts'
 import { whyOtherChain } from '../local/saved/manifest.ts'
 import { readTestnet, readTestnetFile } from './documents.ts'
@@ -151,7 +151,7 @@ test('a saved Testnet has no key and no variable, still fits its file, and reads
   const client = { ...accountWith(reference), env: { A: reference }, files: { 'genesis.json': { fromFile: 'g.json' } } }
   const file = testnetWith(client, { 'g.json': '{"height":1}' })
   const testnet = readTestnet(file, undefined)
-  const manifest = { testnet: testnetSchema.parse(withoutValues(testnet)), file, nodes: [] }
+  const manifest = { testnet: testnetSchema.parse(withoutReferencedValues(testnet)), file, nodes: [] }
   expect(JSON.stringify(manifest)).not.toContain('1717')
   expect(whyOtherChain(testnet, manifest)).toBeUndefined()
   expect(savedTestnet(manifest).spec).toEqual(testnet.spec)

@@ -4,7 +4,7 @@
 export type Path = readonly (string | number)[]
 
 /** The schemas have no deeper field. Below that, a path leads through a user's own data. */
-export const MAX_FIELD_DEPTH = 16
+export const MAX_SCHEMA_DEPTH = 16
 
 export interface Problem {
   /** The file name that the caller used. */
@@ -69,6 +69,6 @@ const MAX_FIELD_CHARS = 32
 /** Returns a path as `/spec/groups/0/`, against which patterns are matched. The text is short, whatever the keys are. */
 export const patternText = (path: Path): string =>
   `/${path
-    .slice(0, MAX_FIELD_DEPTH)
+    .slice(0, MAX_SCHEMA_DEPTH)
     .map(part => String(part).slice(0, MAX_FIELD_CHARS).replaceAll('/', '_'))
     .join('/')}/`

@@ -29,7 +29,7 @@ const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /** Returns the items of a `List` with their paths, or else the document itself. */
-export function objectsIn(data: unknown): { readonly path: Path; readonly data: unknown }[] {
+export function itemsOfList(data: unknown): { readonly path: Path; readonly data: unknown }[] {
   if (!isFields(data) || !String(data.kind).endsWith('List') || !Array.isArray(data.items)) return [{ path: [], data }]
   return data.items.map((item, index) => ({ path: ['items', index], data: item }))
 }

@@ -3,7 +3,7 @@ import type { z } from 'zod'
 import { formatPath, formatProblem, InputError, type Path, type Problem, type RuleViolation } from './errors.ts'
 import { didYouMean, explain, type FieldHint } from './explain.ts'
 import { type FileKind, isManifest, kindOfData, kindOfText } from './file-kind.ts'
-import { foreignKindOf, objectsIn, withoutServerFields } from './kubernetes-output.ts'
+import { foreignKindOf, itemsOfList, withoutServerFields } from './kubernetes-output.ts'
 import { checkNothingLeftOut } from './left-out.ts'
 import { API_VERSION } from './metadata.ts'
 import { DataReader } from './yaml-data.ts'
@@ -109,7 +109,7 @@ export function objectsOf(text: string, file: string): FileObject[] {
     const { data, problems, resolve } = reader.read(document)
     if (data === null) return []
     const offsetOf = offsetsIn(document, resolve)
-    return objectsIn(data).map(({ path: start, data }) => ({
+    return itemsOfList(data).map(({ path: start, data }) => ({
       data,
       mistakes: problems.filter(({ path }) => path.startsWith(formatPath(start))),
       problem: ({ path, message, fix, atKey }) => ({

@@ -11,7 +11,7 @@ import {
   type Pair,
   type YAMLSeq,
 } from 'yaml'
-import { formatPath, InputError, MAX_FIELD_DEPTH, type Problem } from './errors.ts'
+import { formatPath, InputError, MAX_SCHEMA_DEPTH, type Problem } from './errors.ts'
 import { countRepeatedValues, MAX_REPEATED_VALUES, TOO_MANY_REPEATS } from './yaml-aliases.ts'
 import { readNumber } from './yaml-numbers.ts'
 import { MAX_DEPTH, MAX_KEYS, TOO_DEEP, TOO_MANY_KEYS, type YamlFile } from './yaml-syntax.ts'
@@ -175,7 +175,7 @@ export class DataReader {
 
   #problem(node: unknown, message: string, fix: string): Problem {
     const offset = (node as Node | null)?.range?.[0] ?? 0
-    return { ...this.#problemAt(offset, message, fix), path: formatPath(this.#path.slice(0, MAX_FIELD_DEPTH)) }
+    return { ...this.#problemAt(offset, message, fix), path: formatPath(this.#path.slice(0, MAX_SCHEMA_DEPTH)) }
   }
 
   #note(node: unknown, message: string, fix: string): void {

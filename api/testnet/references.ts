@@ -165,7 +165,7 @@ const isOfChain = matching(['seed', 'groups.*.client.files.**'])
  * Returns one Testnet for a saved file. It is still valid, but has stand-ins for the values that no comparison of
  * chains needs. `withReferences` gives its references again.
  */
-export function withoutValues<Document extends TestnetLike>(testnet: Document): Document {
+export function withoutReferencedValues<Document extends TestnetLike>(testnet: Document): Document {
   const kept: ResolvedReference[] = []
   const spec = replaceResolved(testnet, resolved => {
     const text = isOfChain(resolved.path) ? resolved.text : `(reference ${kept.length})`

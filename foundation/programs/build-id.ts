@@ -8,4 +8,4 @@ declare const TRELLIS_RELEASE: string | undefined
 export const BUILD_ID = typeof TRELLIS_BUILD_ID === 'string' ? TRELLIS_BUILD_ID : undefined
 
 /** The version in package.json. It is undefined if the program runs from its sources. */
-export const RELEASE = typeof TRELLIS_RELEASE === 'string' ? TRELLIS_RELEASE : undefined
+export const RELEASE_VERSION = typeof TRELLIS_RELEASE === 'string' ? TRELLIS_RELEASE : undefined

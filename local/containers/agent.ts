@@ -15,7 +15,7 @@ import { required } from '../../foundation/required.ts'
 import { LocalError } from '../errors.ts'
 import type { LinkedTestnet } from '../network/links.ts'
 import type { LinkCalls } from '../network/protocol.ts'
-import { type Note, note } from '../state/ledger.ts'
+import { type LedgerNote, note } from '../state/ledger.ts'
 import {
   type AgentLaunch,
   awaitEarlierAgent,
@@ -81,7 +81,7 @@ export class EngineAgent {
   readonly #engine: Engine
   readonly #options: EngineAgentOptions
   readonly #agent: LaunchedAgent
-  readonly #note: Note
+  readonly #note: LedgerNote
   readonly #tracked = new Map<string, Tracked>()
   readonly #held = new Map<string, HoldKind>()
   /** The nodes that have ever had link rules. */
@@ -92,7 +92,7 @@ export class EngineAgent {
   #undone: Promise<unknown> | undefined
   #closed: Promise<void> | undefined
 
-  private constructor(engine: Engine, options: EngineAgentOptions, agent: LaunchedAgent, noted: Note) {
+  private constructor(engine: Engine, options: EngineAgentOptions, agent: LaunchedAgent, noted: LedgerNote) {
     this.#engine = engine
     this.#options = options
     this.#agent = agent

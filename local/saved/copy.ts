@@ -2,7 +2,7 @@
 // stopped or paused, which is called a *hold*, copy their data into a staging folder, and pack the copies into a file.
 
 import { join } from 'node:path'
-import { withoutValues } from '../../api/testnet/references.ts'
+import { withoutReferencedValues } from '../../api/testnet/references.ts'
 import { testnetsIn } from '../../api/testnet/several-testnets.ts'
 import type { Testnet } from '../../api/testnet/testnet.ts'
 import { pause } from '../../foundation/async/pause.ts'
@@ -65,7 +65,7 @@ export async function packParts(
   signal: AbortSignal,
 ): Promise<void> {
   const [first, ...others] = await Array.fromAsync(parts, async ({ record, data, staged, height, block }) => ({
-    testnet: withoutValues(required(testnetsIn(record.testnet as Testnet)[0], 'testnet', record.name)),
+    testnet: withoutReferencedValues(required(testnetsIn(record.testnet as Testnet)[0], 'testnet', record.name)),
     file: record.file,
     height,
     block,

@@ -42,13 +42,13 @@ const noteSchema = z.object({
   thing: thingSchema,
 })
 
-export interface Note {
+export interface LedgerNote {
   /** Removes the note. Call it when the thing is gone, or is meant to stay. It never throws. */
   forget(): void
 }
 
 /** A note whose process has ended. */
-export interface Leftover extends Note, z.infer<typeof noteSchema> {
+export interface Leftover extends LedgerNote, z.infer<typeof noteSchema> {
   readonly file: string
 }
 
@@ -62,7 +62,7 @@ export const randomId = (): string => randomBytes(6).toString('hex')
  * Notes a thing that this process is about to create. It never throws: a command that needs no state root, such as a
  * simulated run, must also work where it cannot write one.
  */
-export function note(thing: NotedThing): Note {
+export function note(thing: NotedThing): LedgerNote {
   ownIdentity ??= identityOf(process.pid)
   const owner = { pid: process.pid, identity: ownIdentity }
   const text = JSON.stringify(noteFormat.stamp({ machine: thisMachine(), owner, sequence: sequence++, thing }))

@@ -2,7 +2,14 @@
 
 import { existsSync } from 'node:fs'
 import { pause } from '../../foundation/async/pause.ts'
-import { BEGINNING_BYTES, beginsWith, headOf, logCopies, readAt, sizeOf } from '../../runtime/observe/log-rotation.ts'
+import {
+  BEGINNING_BYTES,
+  beginsWith,
+  firstBytesOf,
+  logCopies,
+  readAt,
+  sizeOf,
+} from '../../runtime/observe/log-rotation.ts'
 
 const POLL_MS = 200
 /** A longer line is split. */
@@ -23,7 +30,7 @@ export interface LogPiece {
 
 /** Returns the present end of a log. */
 export function endOfLog(path: string): LogPlace {
-  const head = headOf(path)
+  const head = firstBytesOf(path)
   const place = { path, offset: head.length > 0 ? sizeOf(path) : 0, head }
   return beginsWith(path, head) ? place : endOfLog(path)
 }
@@ -69,7 +76,7 @@ export class LogFollower {
 
   constructor(place: LogPlace) {
     this.#place = place
-    this.#olderHead = headOf(logCopies(place.path).older)
+    this.#olderHead = firstBytesOf(logCopies(place.path).older)
   }
 
   /** Returns the lines that are new since the last call. */
@@ -104,7 +111,7 @@ export class LogFollower {
 
   #beginAgain(): void {
     const { path } = this.#place
-    this.#place = { path, offset: 0, head: headOf(path) }
-    this.#olderHead = headOf(logCopies(path).older)
+    this.#place = { path, offset: 0, head: firstBytesOf(path) }
+    this.#olderHead = firstBytesOf(logCopies(path).older)
   }
 }

@@ -70,12 +70,12 @@ export const listFolders = (root: string): string[] =>
     .slice(0, MAX_TESTNETS)
 
 /** Returns whether something is at the place of a testnet's folder that Trellis has not made. */
-export const isForeign = (folder: string): boolean =>
+export const isForeignFolder = (folder: string): boolean =>
   lstatOf(folder) !== undefined && !(isFolder(folder) && idOfFolder(folder)) && !hasTestnet(folder)
 
 /** @throws LocalError if the place of the testnet's folder is taken by something that Trellis has not made */
 export function assertNotForeign(folder: string): void {
-  if (!isForeign(folder)) return
+  if (!isForeignFolder(folder)) return
   throw new LocalError(
     'name-in-use',
     `${folder} exists and is not the folder of a testnet, so Trellis leaves it alone`,
@@ -144,7 +144,7 @@ export const foreignEntries = (folder: string): string[] => entriesOf(folder).fi
  * data are first moved aside, so that nobody resumes the half of them that a killed removal has left.
  */
 export function removeFolder(folder: string): void {
-  if (!existsSync(folder) || isForeign(folder)) return
+  if (!existsSync(folder) || isForeignFolder(folder)) return
   const isShared = foreignEntries(folder).length > 0
   using aside = draftOf(folder)
   try {

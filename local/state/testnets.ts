@@ -2,7 +2,7 @@
 import { basename } from 'node:path'
 import { nearestOf } from '../../api/parsing/explain.ts'
 import { LocalError } from '../errors.ts'
-import { hasTestnet, isForeign, isUnused, listFolders } from './own-folder.ts'
+import { hasTestnet, isForeignFolder, isUnused, listFolders } from './own-folder.ts'
 import { isAlive } from './process-identity.ts'
 import { readRecord, type TestnetRecord } from './record.ts'
 import { testnetFolder } from './state-folder.ts'
@@ -64,7 +64,7 @@ export function chooseTestnet(root: string, name: string | undefined): LocalTest
     const found = findTestnet(root, name)
     if (found) return found
     const folder = testnetFolder(root, name)
-    if (basename(folder) === name && isForeign(folder))
+    if (basename(folder) === name && isForeignFolder(folder))
       throw new LocalError(
         'not-found',
         `${folder} is not the folder of a testnet, so Trellis leaves it alone`,

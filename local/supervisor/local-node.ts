@@ -6,7 +6,7 @@ import { hasEndedByItself } from '../../api/observing/node-exit.ts'
 import { joinText } from '../../api/testnet/join-time.ts'
 import { isService } from '../../api/testnet/roles.ts'
 import { pause } from '../../foundation/async/pause.ts'
-import { MAX_LOG_BYTES } from '../../runtime/observe/log-rotation.ts'
+import { MAX_NODE_LOG_BYTES } from '../../runtime/observe/log-rotation.ts'
 import { type Readiness, readyPollMs } from '../../runtime/readiness.ts'
 import type { ProcessStatus } from '../../runtime/supervisor/node-supervisor.ts'
 import { fromSystemError } from '../errors.ts'
@@ -133,7 +133,7 @@ export class LocalNode {
     const status = this.#status
     const { name, state, limits } = this.#record
     // The writer of a log rotates it without losing lines. This limit is for one that does not, such as an older build.
-    boundLog(nodeLogFile(this.#options.folder, name), 4 * MAX_LOG_BYTES)
+    boundLog(nodeLogFile(this.#options.folder, name), 4 * MAX_NODE_LOG_BYTES)
     if (limits?.memory !== undefined) await this.#process.limitMemory(limits.memory)
     if (state !== 'ready' && state !== 'unable') return
     const found = await this.#process.readiness()

@@ -17,7 +17,7 @@ import {
 /** This variable tells a node that its output goes to this file, and that it must rotate it. */
 export const LOG_FILE_VARIABLE = 'TRELLIS_LOG_FILE'
 /** The file is truncated beyond this size. One older copy is kept, so a node's logs take about twice this. */
-export const MAX_LOG_BYTES = 16 * 1024 * 1024
+export const MAX_NODE_LOG_BYTES = 16 * 1024 * 1024
 /** This much of the very first copy is kept, because it shows the start of the node. */
 export const BEGINNING_BYTES = 1024 * 1024
 const CHECK_EVERY_MS = 1_000
@@ -33,13 +33,13 @@ export function keepLogBounded(path: string): void {
 }
 
 /** Rotates the file if it is too large, and returns whether it did. It never throws. */
-export function boundLog(path: string, maxBytes: number = MAX_LOG_BYTES): boolean {
+export function boundLog(path: string, maxBytes: number = MAX_NODE_LOG_BYTES): boolean {
   if (sizeOf(path) <= maxBytes) return false
   const { beginning, older } = logCopies(path)
   try {
     try {
       // A copy that begins like the file is from a rotation whose process was killed.
-      if (existsSync(older) && !existsSync(beginning) && !beginsWith(path, headOf(older))) {
+      if (existsSync(older) && !existsSync(beginning) && !beginsWith(path, firstBytesOf(older))) {
         renameSync(older, beginning)
         truncateSync(beginning, Math.min(sizeOf(beginning), BEGINNING_BYTES))
       }
@@ -59,7 +59,7 @@ export function boundLog(path: string, maxBytes: number = MAX_LOG_BYTES): boolea
 }
 
 /** Returns the first bytes of a log. */
-export const headOf = (path: string): Buffer => readAt(path, 0, HEAD_BYTES)
+export const firstBytesOf = (path: string): Buffer => readAt(path, 0, HEAD_BYTES)
 
 export const beginsWith = (path: string, head: Buffer): boolean => readAt(path, 0, head.length).equals(head)
 

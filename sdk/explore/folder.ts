@@ -13,7 +13,7 @@ import { findSummary } from '../../chaos/report/terminal/search-text.ts'
 import { NewerFormatError } from '../../foundation/stored-format.ts'
 import { trellis } from '../../foundation/text/command-line.ts'
 import { truncated } from '../../foundation/text/truncated.ts'
-import { type Note, note } from '../../local/state/ledger.ts'
+import { type LedgerNote, note } from '../../local/state/ledger.ts'
 import { draftOf } from '../../local/state/temporary.ts'
 import { secretSeedOf } from '../../testnet/secrets.ts'
 import { UsageError } from '../errors.ts'
@@ -60,7 +60,7 @@ export class SearchFolder {
   /**
    * These are the files with the node data of all failed trials. Only those that a folder refers to outlast the search.
    */
-  readonly #dataFiles = new Map<string, Note>()
+  readonly #dataFiles = new Map<string, LedgerNote>()
   readonly #dataOfFolders = new Map<string, string | undefined>()
   #writing: Promise<void> = Promise.resolve()
 

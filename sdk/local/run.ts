@@ -43,7 +43,7 @@ import { warnIfUnconnected } from './connection-warning.ts'
 import { saveFailedTestnets } from './failure-data.ts'
 import { noteRunAndPrepareLogs } from './logs.ts'
 import { withPrograms } from './programs.ts'
-import { secretsBeside } from './secrets.ts'
+import { secretsBesideFile } from './secrets.ts'
 
 const READ_SCRIPT_MS = 20
 /**
@@ -134,7 +134,7 @@ type RunningHere = { readonly folder: string; readonly record: TestnetRecord }
 function secretsOf({ folder, record }: RunningHere, experiment: ChaosExperiment): string[] {
   const testnet = record.testnet as Testnet
   const ofFiles = [
-    ...secretsBeside(testnet, record.file),
+    ...secretsBesideFile(testnet, record.file),
     ...secretsOfFiles(readFiles(pathsIn(experiment.spec, process.cwd())), findSettings(testnet)),
   ]
   return [...tokensOf(folder, record), ...knownSecrets(folder, record, ofFiles)]

@@ -17,7 +17,7 @@ import { warn } from '../warn.ts'
 const REFRESH_MS = 500
 
 /** Returns the secrets in the files beside a Testnet: in its `.env` files, and in those that it names. */
-export function secretsBeside(testnet: Testnet, file: string): string[] {
+export function secretsBesideFile(testnet: Testnet, file: string): string[] {
   const variablesOf = (path: string): NodeJS.Dict<string> => {
     try {
       return readEnvFile(path)
@@ -32,7 +32,7 @@ export function secretsBeside(testnet: Testnet, file: string): string[] {
 
 /** Removes the secrets from the error of a start that has left no folder. */
 export function withoutSecretsOf(testnet: Testnet, file: string, error: unknown): unknown {
-  const secrets = new RunSecrets({ testnet }, [...secretsBeside(testnet, file), ...secretsOfVariables(process.env)])
+  const secrets = new RunSecrets({ testnet }, [...secretsBesideFile(testnet, file), ...secretsOfVariables(process.env)])
   return redactError(error, text => secrets.text(text))
 }
 

@@ -11,7 +11,7 @@ import { savedPlaceText } from '../../local/saved/manifest.ts'
 import { notePreparedSecrets, noteSecrets, runsPrograms } from '../../local/secrets/known.ts'
 import { type ProvisionedTestnet, type ProvisionOptions, provision } from '../../local/start/provision.ts'
 import { readyTimeoutMs } from '../../local/start/ready-timeout.ts'
-import { type Note, note, randomId } from '../../local/state/ledger.ts'
+import { type LedgerNote, note, randomId } from '../../local/state/ledger.ts'
 import { discardUnused } from '../../local/state/own-folder.ts'
 import { hasAttachedNodes, restoresFailure, type TestnetRecord } from '../../local/state/record.ts'
 import { targetsFile, testnetFolder } from '../../local/state/state-folder.ts'
@@ -32,7 +32,7 @@ import { withScripts } from '../scripts.ts'
 import { shownPath } from '../shown-path.ts'
 import { warnIfUnconnected } from './connection-warning.ts'
 import { buildReleases, programsOf } from './programs.ts'
-import { followSecrets, progressWithout, secretsBeside, withoutSecretsOf } from './secrets.ts'
+import { followSecrets, progressWithout, secretsBesideFile, withoutSecretsOf } from './secrets.ts'
 
 const REPEAT_LINE_MS = 1_000
 const CONVERGE_TIMEOUT_MS = 90_000
@@ -86,7 +86,7 @@ export async function upOne(
     },
   )
   const { folder, record } = provisioned
-  if (runsPrograms(record)) noteSecrets(folder, secretsBeside(testnet, options.file))
+  if (runsPrograms(record)) noteSecrets(folder, secretsBesideFile(testnet, options.file))
   if (provisioned.resumed) progress.line(`${name} continues from the data in ${provisioned.folder}`)
   if (from) progress.line(`${name} continues from ${savedPlaceText(from.manifest, shownPath(from.path))}`)
   const secrets = followSecrets(() => [{ folder, record }])
@@ -106,7 +106,7 @@ function startSupervisor(
   root: string,
   { folder, record, resumed }: ProvisionedTestnet,
   { testnet, lifetime, timeoutMs = readyTimeoutMs(testnet), allowsFailedNodes, force }: UpRequest,
-  noted: Note,
+  noted: LedgerNote,
   progress: StepListener,
   signal: AbortSignal,
 ): StartedHere {

@@ -59,7 +59,7 @@ export function referToFailureData(folder: string, dataFile: string): void {
 }
 
 /** Returns the path of the data that the folder refers to. */
-function failureDataOf(folder: string): string | undefined {
+export function failureDataOf(folder: string): string | undefined {
   const reference = join(folder, runFiles.dataPath)
   return existsSync(reference) ? readFileSync(reference, 'utf8').trim() : undefined
 }

@@ -8,7 +8,7 @@ import { secondsText } from '../../../foundation/text/format.ts'
 import { tenthsText } from '../../faults/choices.ts'
 import { faultTypeOf } from '../../faults/table.ts'
 import { MAX_WRITTEN_DRAFTS } from '../../faults/transactions/action.ts'
-import { type Labels, References } from '../../faults/transactions/references.ts'
+import { type DraftLabels, References } from '../../faults/transactions/references.ts'
 import { followDrafts } from '../../history/workload/drafts.ts'
 import type { RunRecord } from '../../journal/record.ts'
 import { IN_ORDER_BLOCKS } from '../../model/drafts.ts'
@@ -150,7 +150,7 @@ function lastingForAll(list: WrittenFault, marginMs: number): WrittenFault {
 /**
  * Returns the labels of as many drafts as a file has room for: the suspects, the newest, and all that these refer to.
  */
-function labelsThatFit(run: TrialRun): Labels {
+function labelsThatFit(run: TrialRun): DraftLabels {
   const { suspects = [], succeeded = [] } = cluesOf(run) ?? {}
   const drafts = draftsIn(run.candidate)
   const references = new References(drafts)

@@ -8,7 +8,7 @@
 import { milliseconds } from '../../../api/values/units.ts'
 import { tenthsText } from '../../faults/choices.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
-import type { Labels } from '../../faults/transactions/references.ts'
+import type { DraftLabels } from '../../faults/transactions/references.ts'
 import type { LoadShape } from '../../model/shapes.ts'
 import { type Candidate, stagesIn, type WrittenFault, withFaults, withStages } from '../candidate.ts'
 
@@ -46,7 +46,7 @@ function withoutDrafts(fault: WrittenFault): WrittenFault[] {
  * Returns the candidate with only these drafts. A list that has none of them is removed unless it has a shape, and so
  * is a stage that has nothing else.
  */
-export function withOnlyDrafts(candidate: Candidate, kept: Labels): Candidate {
+export function withOnlyDrafts(candidate: Candidate, kept: DraftLabels): Candidate {
   const stages = stagesIn(candidate).map(stage =>
     stage.flatMap(fault => {
       if (!isList(fault)) return fault
@@ -116,7 +116,7 @@ export function inOneStage(candidate: Candidate, names: readonly string[] = []):
 }
 
 /** Returns the candidate with a pause before each of these drafts, so that no two of them are in one block. */
-export function withPausesBefore(candidate: Candidate, labels: Labels, pauseMs: number): Candidate {
+export function withPausesBefore(candidate: Candidate, labels: DraftLabels, pauseMs: number): Candidate {
   const faults = candidate.experiment.spec.faults.map(fault => {
     if (!isList(fault)) return fault
     let delayMs = 0

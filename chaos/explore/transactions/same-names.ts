@@ -7,7 +7,7 @@
 import { labelsNeededBy } from '../../../api/workload/draft-placeholders.ts'
 import type { DraftValue } from '../../../api/workload/generator.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
-import { type Labels, References } from '../../faults/transactions/references.ts'
+import { type DraftLabels, References } from '../../faults/transactions/references.ts'
 import { isSent } from '../../model/drafts.ts'
 
 /** A name that is in a larger share of the drafts than this does not tell one object from the others. */
@@ -48,7 +48,7 @@ export function withoutName(value: DraftValue, name: string, field = ''): DraftV
  * Returns these labels, and for each of them the drafts that have a name in common with it. If a draft shares several
  * names, only the one that the fewest drafts have counts, because that is most likely the name of its object.
  */
-export function withSameNames(drafts: readonly WrittenDraft[], labels: Labels): Labels {
+export function withSameNames(drafts: readonly WrittenDraft[], labels: DraftLabels): DraftLabels {
   const holders = new Map<string, Set<number>>()
   for (const { label, content } of drafts)
     for (const name of namesIn(content)) holders.getOrInsert(name, new Set()).add(label)
@@ -68,7 +68,7 @@ interface UsedName {
  * Returns by label the names that each draft uses and others have made. This is a guess: the type of the first
  * transaction that has a name is taken to make it. Queries, simulations and the `failed` transactions make none.
  */
-export function usedNames(drafts: readonly WrittenDraft[], failed: Labels = new Set()): Map<number, UsedName[]> {
+export function usedNames(drafts: readonly WrittenDraft[], failed: DraftLabels = new Set()): Map<number, UsedName[]> {
   const makers = new Map<string, WrittenDraft[]>()
   const used = new Map<number, UsedName[]>()
   for (const draft of drafts)
@@ -82,7 +82,7 @@ export function usedNames(drafts: readonly WrittenDraft[], failed: Labels = new 
 }
 
 /** Returns the references between the drafts, and also those from a draft that uses a name to its makers. */
-export function referencesWithNames(drafts: readonly WrittenDraft[], failed?: Labels): References {
+export function referencesWithNames(drafts: readonly WrittenDraft[], failed?: DraftLabels): References {
   const used = usedNames(drafts, failed)
   return new References(drafts, draft => [
     ...labelsNeededBy(draft),

@@ -7,7 +7,7 @@
 
 import { isProducer } from '../../../api/testnet/roles.ts'
 import type { WrittenDraft } from '../../faults/transactions/action.ts'
-import { type Labels, References } from '../../faults/transactions/references.ts'
+import { type DraftLabels, References } from '../../faults/transactions/references.ts'
 import { isSent } from '../../model/drafts.ts'
 import { WRITTEN_INTERVAL_MS } from '../../model/run-length.ts'
 import { endsProcess, skewsClocks } from '../../model/traits.ts'
@@ -40,7 +40,7 @@ const PAUSE_BLOCKS = 2
 const APART_BLOCKS = 1.3
 /** At most this many suspects get a block each. More would take longer in turn than a bisection does. */
 const MOST_APART = 24
-const NONE: Labels = new Set()
+const NONE: DraftLabels = new Set()
 /** A guess is worth its run if it leaves at most this share of the drafts. */
 const GUESSED_SHARE = 0.75
 /** A list that is sent faster (hurry.ts) is worth its run if it takes less than this share of the time. */
@@ -61,7 +61,7 @@ const intervalOf = ({ candidate, testnet }: CheckedCandidate): number =>
 const hasJump = ({ faults }: CheckedCandidate): boolean => faults.some(({ traits }) => traits.advancesTime)
 
 /** Returns the candidate with only these drafts, and without the pauses that the others leave. */
-const shortened = (checked: CheckedCandidate, candidate: Candidate, kept: Labels): Candidate =>
+const shortened = (checked: CheckedCandidate, candidate: Candidate, kept: DraftLabels): Candidate =>
   withShortPauses(withOnlyDrafts(candidate, kept), PAUSE_BLOCKS * intervalOf(checked))
 
 /** Yields the form without any draft, for a bug that only the other faults cause. */
@@ -104,7 +104,7 @@ export function* guessedLists(
     yield { step: stepOf(what), candidate, tries, isOfList: true }
   }
   /** Yields the forms that may have as many drafts, but make all later tries cheaper. */
-  function* cheaper(chosen: Labels): Generator<Simplification> {
+  function* cheaper(chosen: DraftLabels): Generator<Simplification> {
     const hurried = inAHurry(withOnlyDrafts(whole, withNames.withNeeded(chosen)), PAUSE_BLOCKS * intervalOf(checked))
     if (draftsIn(hurried).length > 0 && lastDraftMs(draftsIn(hurried)) < HURRIED_SHARE * lastDraftMs(draftsIn(whole))) {
       const step = stepOf('the successes, in a hurry')
@@ -201,7 +201,7 @@ export function* shorterLists(
   checked: CheckedCandidate,
   suspects: readonly number[],
   refusedSteps: readonly string[],
-  failed: Labels = NONE,
+  failed: DraftLabels = NONE,
 ): Generator<Simplification> {
   const { candidate } = checked
   const drafts = draftsIn(candidate)
@@ -214,7 +214,8 @@ export function* shorterLists(
     yield { step: 'only the transactions', candidate: lasting }
   }
   // A removal that takes all suspects will most likely be refused.
-  const keepsSuspect = ({ left }: { readonly left: Labels }): number => Number(suspects.some(label => left.has(label)))
+  const keepsSuspect = ({ left }: { readonly left: DraftLabels }): number =>
+    Number(suspects.some(label => left.has(label)))
   const changes = withFewerObjects(drafts).map(
     ({ step, drafts: changed }): ShorterList => ({
       step,
@@ -263,7 +264,11 @@ function withOneNode({ testnet, experiment }: Candidate): Candidate {
  * one object, and the parts can run side by side, whereas the steps of a bisection follow each other. A part that has
  * passed is not divided any further.
  */
-function singleParts(drafts: readonly WrittenDraft[], refusedSteps: readonly string[], failed: Labels): ShorterList[] {
+function singleParts(
+  drafts: readonly WrittenDraft[],
+  refusedSteps: readonly string[],
+  failed: DraftLabels,
+): ShorterList[] {
   const references = new References(drafts)
   const withNames = referencesWithNames(drafts, failed)
   const [roots = []] = references.levels
@@ -304,7 +309,7 @@ function removals(drafts: readonly WrittenDraft[], references: References): Shor
 
 interface ShorterList {
   readonly step: string
-  readonly left: Labels
+  readonly left: DraftLabels
   /** These take the place of the drafts with their labels. */
   readonly changed?: readonly WrittenDraft[]
 }

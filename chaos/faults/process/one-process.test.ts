@@ -60,7 +60,7 @@ test.each([
   [between('[[v-0/app], [v-0/signer]]'), 'to connect `app` with `signer`'],
   ['restart: {loses: {blocks: 3}}', 'needs `run` or `files`'],
   ["restart: {run: [[a, '{key}']]}", 'contains {key}'],
-  ['restart: {files: {a.yaml: {b: 1}}}', 'write its whole text'],
+  ['restart: {files: {a.ini: {b: 1}}}', 'write its whole text'],
 ])('%s is refused', (fields, text) => {
   const said = (error: Error) => (error instanceof InputError ? JSON.stringify(error.problems) : error.message)
   return expect(Promise.try(read, fields).then(() => 'accepted', said)).resolves.toContain(text)

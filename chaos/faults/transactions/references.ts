@@ -5,11 +5,11 @@
 import { labelsNeededBy } from '../../../api/workload/draft-placeholders.ts'
 import type { WrittenDraft } from './action.ts'
 
-export type Labels = ReadonlySet<number>
+export type DraftLabels = ReadonlySet<number>
 
 /** The graph of the references between drafts, by their labels. */
 export class References {
-  readonly labels: Labels
+  readonly labels: DraftLabels
   readonly #needs: ReadonlyMap<number, readonly number[]>
   readonly #neededBy = new Map<number, number[]>()
 
@@ -26,17 +26,17 @@ export class References {
   }
 
   /** Returns these labels, and those of all drafts that they refer to, directly or not. */
-  withNeeded(labels: Iterable<number>): Labels {
+  withNeeded(labels: Iterable<number>): DraftLabels {
     return reachableFrom(labels, this.#needs).intersection(this.labels)
   }
 
   /** Returns these labels, and those of all drafts that refer to them, directly or not. */
-  withDependent(labels: Iterable<number>): Labels {
+  withDependent(labels: Iterable<number>): DraftLabels {
     return reachableFrom(labels, this.#neededBy)
   }
 
   /** Returns the labels of the drafts whose references, direct or indirect, are all in the list. */
-  get complete(): Labels {
+  get complete(): DraftLabels {
     return this.labels.difference(this.withDependent(new Set(this.#neededBy.keys()).difference(this.labels)))
   }
 

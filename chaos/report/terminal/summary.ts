@@ -67,7 +67,7 @@ const advice: Readonly<Record<Doubt, string>> = {
   'service-ended': 'see in its log why it ended; if its work was done, list it in `spec.compose.allowExits`',
   interrupted:
     'remove the cause that is named, such as too little memory, a drained machine or no `storage`, and run it again',
-  aborted: 'remove the cause that is named, unless you have ended the run yourself, and run it again',
+  aborted: 'remove the cause, unless you ended the run, and run it again',
   'internal-error': 'report this bug in Trellis, with the record of the run',
 }
 
