@@ -10,8 +10,10 @@ import { secretsOfFile, secretsOfValue } from '../../foundation/secrets/secret-v
 
 /** A larger file is a program or the data of a chain. */
 export const MAX_SECRET_FILE_BYTES = 1_024 ** 2
-/** Of each file or folder that is named, Trellis looks at this many entries and bytes, the upper folders first. */
+/** Trellis looks at this many entries of one folder, and reads this many bytes below each path that is named. */
 export const MAX_READ = { entries: 2_000, bytes: 4 * 1_024 ** 2 }
+/** Below each path that is named, Trellis looks at this many entries in all. */
+const MAX_LISTED_ENTRIES = 10 * MAX_READ.entries
 /** These folders belong to the system, or are too general to have been made for a testnet. */
 const SYSTEM_PATH =
   /^\/(?:$|(?:tmp|home|Users|root|var|etc|run|opt|mnt|srv)$|(?:proc|sys|dev(?!\/shm\/)|usr(?!\/(?:local|src)\/.)|s?bin|lib(?:64)?)(?:\/|$))/
@@ -52,26 +54,39 @@ export const readFiles = (paths: Iterable<string>, until = Number.POSITIVE_INFIN
     .filter(path => !SYSTEM_PATH.test(path) && path !== homedir())
     .flatMap(path => readBelow(path, until))
 
+/** Reads the smallest files first, because keys are small, and the data of a chain beside them must not use up the bound. */
 function readBelow(root: string, until: number): GivenFile[] {
   const files: GivenFile[] = []
-  const queue = [root]
   let bytes = 0
-  for (const path of queue) {
+  for (const { path, size } of listBelow(root, until).sort((a, b) => a.size - b.size)) {
+    bytes += size
+    if (size > MAX_SECRET_FILE_BYTES || bytes > MAX_READ.bytes) break
     try {
-      const stats = statSync(path)
-      if (stats.isDirectory()) {
-        const names = readdirSync(path).filter(isWorthReading)
-        // This is the folder of a run.
-        if (names.includes('verdict.json')) continue
-        queue.push(...names.slice(0, Math.max(0, MAX_READ.entries - queue.length)).map(name => join(path, name)))
-      }
-      const fits = stats.size <= Math.min(MAX_SECRET_FILE_BYTES, MAX_READ.bytes - bytes)
-      if (!stats.isFile() || !fits || stats.mtimeMs > until) continue
-      bytes += stats.size
       const content = readFileSync(path)
       if (!OWN_KINDS.has(kindOfHead(content.subarray(0, HEAD_BYTES))?.id)) files.push({ path, content })
     } catch {
-      // The file is missing or unreadable, and so it is for the program.
+      // The file is unreadable, and so it is for the program.
+    }
+  }
+  return files
+}
+
+/** Lists the files level by level. No folder gives more than a share of the entries, so that a large one hides no other. */
+function listBelow(root: string, until: number): { readonly path: string; readonly size: number }[] {
+  const files = []
+  const queue = [root]
+  for (const path of queue) {
+    try {
+      const stats = statSync(path)
+      if (stats.isFile() && stats.mtimeMs <= until) files.push({ path, size: stats.size })
+      if (!stats.isDirectory()) continue
+      const names = readdirSync(path).filter(isWorthReading)
+      // This is the folder of a run.
+      if (names.includes('verdict.json')) continue
+      const room = Math.min(MAX_READ.entries, MAX_LISTED_ENTRIES - queue.length)
+      queue.push(...names.slice(0, room).map(name => join(path, name)))
+    } catch {
+      // The file is missing, and so it is for the program.
     }
   }
   return files
