@@ -39,7 +39,7 @@ describe.skipIf(process.platform !== 'linux' || process.getuid?.() !== 0)('witho
     expect(['cli/main.ts', 'dist/operator.js', 'node_modules/libp2p', 'node_modules/vitest'].filter(has)).toEqual([])
     // The verdict tells a failure from a machine that was too busy, after which the test is repeated.
     const printed = await user.run('trellis', 'demo').catch(String)
-    const verdict = globSync(join(home, '.local/state/**/verdict.json')).sort().at(-1)
+    const verdict = globSync(join(home, '.local/state/trellis/.runs/*/verdict.json')).sort().at(-1)
     expect(verdict, printed).toBeDefined()
     expectResult(JSON.parse(readFileSync(verdict!, 'utf8')), 'passed')
     expect(printed).toContain('Passed')
