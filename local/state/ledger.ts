@@ -66,16 +66,16 @@ export function note(thing: NotedThing): LedgerNote {
   ownIdentity ??= identityOf(process.pid)
   const owner = { pid: process.pid, identity: ownIdentity }
   const text = JSON.stringify(noteFormat.stamp({ machine: thisMachine(), owner, sequence: sequence++, thing }))
+  let file: string | undefined
   try {
     const root = rootOfStateFolders(process.env)
-    const file = join(root, `.trellis-note-${process.pid}-${randomId()}`)
+    file = join(root, `.trellis-note-${process.pid}-${randomId()}`)
     mkdirSync(root, { recursive: true, mode: 0o700 })
     writeFileSync(file, text, { mode: 0o600, flag: 'wx' })
-    return { forget: () => removeNote(file) }
   } catch {
-    // The process still removes the thing itself, unless it is killed.
-    return { forget: () => {} }
+    // The process still removes the thing itself, unless it is killed. A full disk leaves an empty note.
   }
+  return { forget: () => void (file && removeNote(file)) }
 }
 
 /**
