@@ -129,7 +129,7 @@ describe.skipIf('missing' in programs)('a Compose project', () => {
     const files = $({ env: own.engine.env })`docker exec ${containerOf('db').id} cat note /starts`
     expect(await files.text()).toBe(`mine\nhook\n${'more\n'.repeat(2 * 3)}`)
     expect(nodeOf('task').state).toBe('finished')
-    expect(readFileSync(nodeLogFile(join(cli.home, 'net'), 'task'), 'utf8')).not.toContain('it costs')
+    expect((await cli.run('logs', 'task')).stdout).not.toMatch(/it (costs|\(redacted\))/)
   })
 
   test('passes a power loss in a shared folder, the end of a database that a node needs, and two changes of release', async () => {
