@@ -151,7 +151,7 @@ describe.skipIf(tier.missing !== undefined)('the command in a cluster', () => {
     expect({ code, stderr }).toEqual({ code: 0, stderr: expect.stringContaining('no testnet runs in the cluster') })
     expect(JSON.parse(stdout)).toEqual([])
     const demo = spawn(join(binaries, 'kubectl'), ['trellis', 'demo'], { env })
-    expect(await outcome(demo)).toMatchObject({ code: 3, stderr: expect.stringContaining('use `trellis demo`') })
+    expect(await outcome(demo)).toMatchObject({ code: 3, stderr: expect.stringMatching(/use `(bin\/)?trellis demo`/) })
   })
 
   test('adds a node to a running testnet whose file has changed', async () => {
