@@ -1,5 +1,5 @@
 // The folder that a run leaves, and the commands that find it.
-import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs'
+import { globSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { afterEach, beforeEach, expect, test } from 'vitest'
@@ -94,7 +94,7 @@ test('of many seeds only failures leave a folder, whose files repeat the run', a
   const simulate = (text: string, ...more: string[]) =>
     cli.run('chaos', 'run', cli.file('cut.yaml', text), '--on', testnet, '--simulated', '--seeds', '1', ...more)
   expect(await simulate(cut)).toMatchObject({ code: 0 })
-  expect(existsSync(join(cli.home, '.runs'))).toBe(false)
+  expect(readdirSync(join(cli.home, '.runs'))).toEqual(['suites'])
 
   const { stdout, stderr } = await simulate(
     `${cut}  limits: [{ figure: reorgDepth, during: recovery, atMost: 0 }]\n`,
