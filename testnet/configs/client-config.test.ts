@@ -64,6 +64,8 @@ test.each([
     { exec: running('{p2p_port}') },
     'exec.command[1]: contains {p2p_port}, which is not a placeholder; did you mean {port.p2p}?',
   ],
+  [{ exec: running('--listen={ host }:1') }, 'contains { host }, which is not replaced; remove its spaces'],
+  [{ exec: running(), env: { A: '{ port.p2p}' } }, 'contains { port.p2p}'],
   [{ exec: running('{port.peer}') }, 'or add `peer` to `exec.ports`'],
   [{ exec: running(), args: ['{Home}'] }, 'args[0]: contains {Home}, which is not a placeholder; did you mean {home}?'],
   [{ exec: running(), env: { A: '{members.b}' } }, 'did you mean {members.a}?'],

@@ -21,6 +21,8 @@ export function checkTexts(start: Path, document: unknown, known: readonly strin
 
 function checkText(path: Path, text: string, known: readonly string[]): RuleViolation[] {
   if (text === OWN_NODE && path.at(-1) === 0 && path.at(-2) !== 'args') return []
+  const spaced = findSpaced(text, known)
+  if (spaced) return [{ path, message: `contains ${spaced}, which is not replaced`, fix: 'remove its spaces' }]
   const names = [...new Set(placeholdersIn(text))]
   const unknown = names.filter(name => !known.includes(name))
   if (unknown.length === 0) return checkRepetition(path, text, names.filter(isRepeating))
@@ -29,6 +31,16 @@ function checkText(path: Path, text: string, known: readonly string[]): RuleViol
     message: `contains {${name}}, which is not a placeholder`,
     fix: fixOf(name, known),
   }))
+}
+
+/**
+ * Returns a known name with spaces inside its braces, unless it may be an object of JavaScript or jq. It is none if the
+ * name has a dot, or if it is the value of a flag or the host of a URL.
+ */
+function findSpaced(text: string, known: readonly string[]): string | undefined {
+  for (const [all, before, braced = '', name = ''] of text.matchAll(/(-\w{1,64}=|\/\/)?(?<![$%{])(\{ *([\w.]+) *\})/g))
+    if (all.includes(' ') && known.includes(name) && (before || name.includes('.'))) return braced
+  return undefined
 }
 
 /** Checks a text with `{peer}` or `{member}`. Such a text repeats for each node, so it must be an item of a list. */
