@@ -1,10 +1,10 @@
 // Tells the folder of a testnet from a copy of it, as in a backup of the state root. Both name the same objects in the
 // engine, and only the original may use or remove them. A folder that was moved is still the original.
 
-import { mkdirSync, statSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { recordedEngine, type TestnetRecord } from '../state/record.ts'
-import { engineFolder, readJson, writeFileWhole } from '../state/state-folder.ts'
+import { engineFolder, isSameFolder, readJson, writeFileWhole } from '../state/state-folder.ts'
 
 /** This file has the owner of the objects, and the folder from which they were last used. */
 export const originalFile = (folder: string): string => join(engineFolder(folder), 'original.json')
@@ -22,7 +22,5 @@ export function findOriginal(folder: string, record: TestnetRecord): string | un
   const { owner } = recordedEngine(record)
   const original = originalIn(folder)
   if (original?.owner !== owner || originalIn(original.folder)?.owner !== owner) return undefined
-  const here = statSync(folder)
-  const there = statSync(original.folder)
-  return here.dev === there.dev && here.ino === there.ino ? undefined : original.folder
+  return isSameFolder(folder, original.folder) ? undefined : original.folder
 }

@@ -1,11 +1,21 @@
-import { execFileSync } from 'node:child_process'
-import { cpSync, globSync, mkdirSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import { execFileSync, spawn } from 'node:child_process'
+import {
+  cpSync,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
-import { beforeEach, describe, expect, test, vi } from 'vitest'
+import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { makeTestnet, temporaryRoot } from '../../test/local/testnet-folder.ts'
 import { takeDown } from '../stop/take-down.ts'
 import { claimFolder, idOfFolder, isUnused, keepFromNowOn, listFolders, removeFolder } from './own-folder.ts'
-import { refOf } from './process-identity.ts'
+import { isAlive, refOf } from './process-identity.ts'
 import { writeRecord } from './record.ts'
 import { markFile, nodeConfigFile, recordFile } from './state-folder.ts'
 import { chooseTestnet } from './testnets.ts'
@@ -99,6 +109,22 @@ test.for([true, false])('a slow `down` spares a testnet that was started since (
   writeRecord(folder, { ...record, createdAt: record.createdAt + 1, supervisor: refOf(process.ppid)! })
   await takeDown(seen, keepData, () => {})
   expect(chooseTestnet(root, 'net').standing).toBe('running')
+})
+
+test('`down` in a copy of the state root spares the processes of the original, which may be moved', async () => {
+  const supervisor = spawn('sleep', ['600'])
+  onTestFinished(() => void supervisor.kill())
+  const record = await makeTestnet(join(root, 'original'), 'net', ['good-0'])
+  const process = refOf(supervisor.pid!)!
+  const nodes = record.nodes.map(node => ({ ...node, process }))
+  writeRecord(join(root, 'original/net'), { ...record, supervisor: process, nodes })
+  cpSync(join(root, 'original/net'), folder, { recursive: true })
+  expect(chooseTestnet(root, 'net').standing).toBe('stopped')
+  await down()
+  expect(isAlive(process)).toBe(true)
+
+  renameSync(join(root, 'original'), join(root, 'moved'))
+  expect(chooseTestnet(join(root, 'moved'), 'net').standing).toBe('running')
 })
 
 test('restored data are kept only once they have been checked', async () => {

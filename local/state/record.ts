@@ -17,7 +17,7 @@ import { required } from '../../foundation/required.ts'
 import { StoredFormat } from '../../foundation/stored-format.ts'
 import { STOP_GRACE_MS } from '../../runtime/supervisor/restart-policy.ts'
 import { LocalError } from '../errors.ts'
-import { readJson, recordFile, writeFileWhole } from './state-folder.ts'
+import { isSameFolder, readJson, recordFile, writeFileWhole } from './state-folder.ts'
 
 const MAX_RECORDED_NODES = 10_000
 /**
@@ -149,6 +149,8 @@ const record = z.object({
   name: z.string(),
   /** Absolute path of the file it was read from. */
   file: z.string(),
+  /** The folder into which this record was written. */
+  writtenIn: z.string().optional(),
   /** The Testnet object as parsed, with the others of its file. */
   testnet: z.unknown(),
   /** What its programs use of other testnets, with the URLs of this machine. */
@@ -235,12 +237,32 @@ export function readRecord(folder: string): TestnetRecord | undefined {
   const value = readJson(recordFile(folder))
   if (value === undefined) return undefined
   const parsed = record.safeParse(testnetRecordFormat.open(value, recordFile(folder)))
-  if (parsed.success) return parsed.data
+  if (parsed.success) return isCopy(folder, parsed.data) ? withoutProcesses(parsed.data) : parsed.data
   throw new LocalError(
     'unreadable-state',
     `${recordFile(folder)} is damaged: ${z.prettifyError(parsed.error)}`,
     'delete that file: `trellis up FILE` writes it again and keeps the data of the nodes',
   )
+}
+
+/**
+ * Returns whether the folder is a copy of a running testnet, as in a backup of the state root. The processes in its
+ * record then belong to the original. A folder that was moved is still the original.
+ */
+function isCopy(folder: string, { writtenIn, supervisor, createdAt }: TestnetRecord): boolean {
+  if (supervisor === null || writtenIn === undefined || writtenIn === folder) return false
+  try {
+    return !isSameFolder(folder, writtenIn) && valueAt(readJson(recordFile(writtenIn)), ['createdAt']) === createdAt
+  } catch {
+    // The other folder is gone, or cannot be read.
+    return false
+  }
+}
+
+/** Returns the record of the same testnet when nothing of it runs. */
+export function withoutProcesses(record: TestnetRecord): TestnetRecord {
+  const nodes = record.nodes.map(node => ({ ...node, state: 'stopped' as const, process: null }))
+  return { ...record, phase: 'stopped', supervisor: null, nodes }
 }
 
 /** Returns a `readRecord` for polling, which parses the file again only when it has changed. */
@@ -259,5 +281,6 @@ export function recordReader(folder: string): () => TestnetRecord | undefined {
  * @throws LocalError if the disk is full or the folder is not writable.
  */
 export function writeRecord(folder: string, value: TestnetRecord): void {
-  writeFileWhole(recordFile(folder), `${JSON.stringify(testnetRecordFormat.stamp(value), null, 2)}\n`)
+  const stamped = testnetRecordFormat.stamp({ ...value, writtenIn: folder })
+  writeFileWhole(recordFile(folder), `${JSON.stringify(stamped, null, 2)}\n`)
 }

@@ -109,3 +109,10 @@ export function readJson(path: string): unknown {
     throw new LocalError('unreadable-state', `${path} cannot be read: ${(error as Error).message}`, fix)
   }
 }
+
+/** Returns whether two paths lead to one folder. @throws the system's error if one is missing */
+export function isSameFolder(one: string, other: string): boolean {
+  const here = statSync(one)
+  const there = statSync(other)
+  return here.dev === there.dev && here.ino === there.ino
+}

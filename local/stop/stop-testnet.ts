@@ -2,7 +2,14 @@
 
 import { STOP_GRACE_MS } from '../../runtime/supervisor/restart-policy.ts'
 import { areGone, isAlive, signalProcess } from '../state/process-identity.ts'
-import { hasAttachedNodes, readRecord, stopGraceMs, type TestnetRecord, writeRecord } from '../state/record.ts'
+import {
+  hasAttachedNodes,
+  readRecord,
+  stopGraceMs,
+  type TestnetRecord,
+  withoutProcesses,
+  writeRecord,
+} from '../state/record.ts'
 import { isStartedAgain, type LocalTestnet } from '../state/testnets.ts'
 import { askStop } from '../supervisor/control-client.ts'
 import { emptyTargets } from '../supervisor/targets-file.ts'
@@ -49,9 +56,8 @@ export async function stopTestnet(testnet: LocalTestnet, progress: (text: string
  */
 export function leaveStopped(folder: string, record: TestnetRecord): void {
   emptyTargets(folder)
-  const nodes = record.nodes.map(node => ({ ...node, state: 'stopped' as const, process: null }))
   try {
-    writeRecord(folder, { ...record, phase: 'stopped', supervisor: null, nodes })
+    writeRecord(folder, withoutProcesses(record))
   } catch {
     // The old record stays, from which `up` can resume too.
   }
