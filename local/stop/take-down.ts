@@ -16,6 +16,8 @@ export async function takeDown(
   progress: (text: string) => void,
 ): Promise<number> {
   const orphans = await stopTestnet(testnet, progress)
+  // A testnet that goes on from kept data has the same objects in the engine.
+  if (isStartedAgain(testnet)) return orphans
   await clearEngine(testnet.folder, testnet.record, keepData && !isUnused(testnet.folder))
   if ((!keepData || isUnproven(testnet)) && !isStartedAgain(testnet)) deleteTestnet(testnet.folder)
   return orphans
