@@ -9,7 +9,7 @@ import { clientSpecs, nodeConfigurationFiles } from '../clients/families/specs.t
 import { isLargeInteger, parseExactJson } from '../foundation/json/exact-json.ts'
 
 /** A setting is the path of its keys, in lowercase and without separators, and its text. */
-type Setting = readonly [keys: readonly string[], text: string]
+type FileSetting = readonly [keys: readonly string[], text: string]
 
 export const GENESIS_NAME = /genesis/i
 /** Credentials for connections are often made anew for each start. */
@@ -54,7 +54,7 @@ const keysIn = (name: string): string[] =>
     .replace(/[-_"' ]/g, '')
     .split('.')
 
-function settingsInValue(value: unknown, keys: readonly string[]): Setting[] {
+function settingsInValue(value: unknown, keys: readonly string[]): FileSetting[] {
   const isLeaf = typeof value !== 'object' || value === null || Array.isArray(value) || isLargeInteger(value)
   if (isLeaf || (keys.length > 0 && Object.keys(value).length === 0)) return [[keys, JSON.stringify(value)]]
   return Object.entries(value)
@@ -62,7 +62,7 @@ function settingsInValue(value: unknown, keys: readonly string[]): Setting[] {
     .flatMap(([name, inner]) => settingsInValue(inner, [...keys, ...keysIn(name)]))
 }
 
-function settingsInText(text: string): Setting[] {
+function settingsInText(text: string): FileSetting[] {
   try {
     return settingsInValue(parseExactJson(text), [])
   } catch {
@@ -74,8 +74,8 @@ function settingsInText(text: string): Setting[] {
  * Reads each line as a setting below its `[section]` and the less indented lines before it. That fits TOML, YAML and
  * INI, also with placeholders that their parsers would refuse. In any other format, each line counts as it is.
  */
-function settingsInLines(text: string): Setting[] {
-  const settings: Setting[] = []
+export function settingsInLines(text: string): FileSetting[] {
+  const settings: FileSetting[] = []
   let section: readonly string[] = []
   let parents: { readonly indent: number; readonly keys: readonly string[] }[] = []
   for (const line of text.split('\n')) {

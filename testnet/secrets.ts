@@ -9,6 +9,7 @@ import { CHAIN_FILE } from '../clients/presets/exec.ts'
 import { mayHaveCredential } from '../foundation/secrets/credentials.ts'
 import { type IsSettings, secretsIn } from '../foundation/secrets/secret-fields.ts'
 import { secretsOfText } from '../foundation/secrets/secret-values.ts'
+import { settingsInLines } from './chain-files.ts'
 
 /** A shorter seed can be guessed anyway. It is kept, so that the files can repeat the run. */
 const MIN_SECRET_SEED_CHARS = 16
@@ -39,12 +40,12 @@ export const secretsOfTestnet = (testnet: WrittenTestnet): string[] => [
  */
 export function findPublic(data: unknown, testnet?: WrittenTestnet): (text: string) => boolean {
   const all = namesIn([data, testnet]).join('\n').toLowerCase()
-  const settings = testnet ? settingsTextOf(testnet) : ''
+  const settings = testnet ? settingsTextsOf(testnet) : []
   return text => all.includes(text.toLowerCase().replace(/^0x/, '')) || isSetting(text, settings)
 }
 
 /** Returns the settings that are written in a Testnet, in `chain` and in the settings files, with a line for each. */
-function settingsTextOf(testnet: WrittenTestnet): string {
+function settingsTextsOf(testnet: WrittenTestnet): string[] {
   const isSettings = findSettings(testnet)
   const contents = testnetsIn(withReferences(testnet)).flatMap(({ spec: { chain, groups, services = [] } }) => {
     // A client may be just the name of a preset, which has no such field.
@@ -52,17 +53,27 @@ function settingsTextOf(testnet: WrittenTestnet): string {
     const files = programs.flatMap(program => Object.entries(program?.files ?? {}))
     return [chain, ...files.filter(([path]) => isSettings(path)).map(([, content]) => content)]
   })
-  return contents.map(content => (typeof content === 'string' ? content : JSON.stringify(content, null, 1))).join('\n')
+  return contents.map(content => (typeof content === 'string' ? content : JSON.stringify(content ?? {}, null, 1)))
 }
 
 /**
  * A variable often repeats a setting, as CHAIN_ID does, and a run cannot be repeated without that value. But a key or a
  * password stays secret, even if a settings file has it.
  */
-const isSetting = (text: string, settings: string): boolean =>
-  text.length < MIN_KEY_CHARS &&
-  settings.includes(text) &&
-  !settings.split('\n').some(line => line.includes(text) && mayHaveCredential(line))
+function isSetting(text: string, settings: readonly string[]): boolean {
+  const files = text.length < MIN_KEY_CHARS ? settings.filter(file => file.includes(text)) : []
+  const places = files.flatMap(file => placesOf(text, file))
+  return places.length > 0 && !places.some(mayHaveCredential)
+}
+
+/** Returns what stands around each use of a value: the keys above it, the rest of its line, and an option before it. */
+function placesOf(value: string, file: string): string[] {
+  return settingsInLines(file).flatMap(([keys, line], index, all) => {
+    if (!line.includes(value)) return []
+    const option = /^(?:- )?["']?(-[\w.-]+)["']?,?$/.exec(all[index - 1]?.[1] ?? '')?.[1] ?? ''
+    return [...keys, option, line.replaceAll(value, '')].join(' ')
+  })
+}
 
 function namesIn(value: unknown): string[] {
   if (typeof value !== 'object' || value === null) return []

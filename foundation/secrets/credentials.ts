@@ -60,9 +60,9 @@ const PASSWORD = new RegExp(`^${PASSWORD_NAME}$`, 'i')
 
 export const namesPassword = (name: string): boolean => PASSWORD.test(name)
 
-const CREDENTIAL_LINE = new RegExp(String.raw`${NAME}s?["']?\s*[=:]|@|://`, 'i')
+const CREDENTIAL_LINE = new RegExp(`${NAME}s?(?![a-z])|@|://`, 'i')
 
-/** Whether a line of a configuration may have a credential, because of the name of its field, a login or a URL. */
+/** Whether a value may be a credential, because the text around it has such a name, a login or a URL. */
 export const mayHaveCredential = (line: string): boolean => CREDENTIAL_LINE.test(line)
 
 /** Whether a plain word is given as a password, as in `DB_PASSWORD=swordfish`. Elsewhere it would be ordinary. */

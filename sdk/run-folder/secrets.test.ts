@@ -59,6 +59,18 @@ test('a setting stays although a variable has the same value, unless it is a key
   expect(secrets.text(`${id} ${password} Xw7Rb5Nq1`)).toBe(`${id} ${REDACTED} ${REDACTED}`)
 })
 
+test.each([
+  { api_keys: ['Tr0ub4dor-horse77'] },
+  { password: { value: 'Tr0ub4dor-horse77' } },
+  { args: ['--password', 'Tr0ub4dor-horse77'] },
+  'tokens = [\n  "Tr0ub4dor-horse77",\n]',
+  '[auth]\nvalue = Tr0ub4dor-horse77',
+  'requirepass Tr0ub4dor-horse77',
+])('a password of the environment stays secret in the settings %j', content => {
+  const testnet = testnetOf({ settingsFiles: ['node.json'], files: { 'node.json': content } })
+  expect(new RunSecrets({ testnet }, ['Tr0ub4dor-horse77']).text('Tr0ub4dor-horse77')).toBe(REDACTED)
+})
+
 test('a secret with a colour code inside stays out of a record, and other colours stay', () => {
   const secrets = new RunSecrets({}, ['Zq8-hunter-77-Wolf'])
   expect(secrets.recorded({ output: 'A=Zq8-\x1b[31mhunter\x1b[m-77-Wolf' })).toEqual({ output: `A=${REDACTED}` })
