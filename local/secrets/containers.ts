@@ -2,6 +2,7 @@
 
 import { dirname, join } from 'node:path'
 import type { Readable } from 'node:stream'
+import type { ContainerInspectInfo } from 'dockerode'
 import { entries } from 'tar'
 import { type IsSettings, secretsIn } from '../../foundation/secrets/secret-fields.ts'
 import { secretsOfText, secretsOfVariables } from '../../foundation/secrets/secret-values.ts'
@@ -18,6 +19,13 @@ export interface ContainerLaunch {
   /** The sources of its mounts on this machine. */
   readonly mounted: readonly string[]
 }
+
+/** Returns how an engine has started a container. */
+export const launchOfContainer = ({ Path, Args, Config, Mounts }: ContainerInspectInfo): ContainerLaunch => ({
+  command: [Path, ...(Args ?? [])],
+  env: Object.fromEntries((Config.Env ?? []).map(variable => variable.split(/=(.*)/s, 2))),
+  mounted: Mounts.map(({ Source }) => Source),
+})
 
 /** Returns the secrets of the containers, and those in `more` files that they get. */
 export function secretsOfContainers(

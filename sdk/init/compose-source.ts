@@ -1,13 +1,15 @@
 // Starts a private copy of a Compose project, for `init` to examine.
-import { basename, dirname, isAbsolute, relative, resolve } from 'node:path'
+import { basename, dirname, relative, resolve } from 'node:path'
 import type { KnownSecret } from '../../clients/observer/study/api-study.ts'
+import { Redactor, redactError } from '../../foundation/secrets/redaction.ts'
 import type { ComposeFiles } from '../../local/containers/compose/command.ts'
 import { recipeOf } from '../../local/containers/compose/model.ts'
 import { tryProject } from '../../local/containers/compose/start.ts'
+import { secretsOfProject } from '../../local/secrets/containers.ts'
 import { envFilesOf, readEnvFile } from '../references.ts'
 import { containerMember } from './container-source.ts'
 import { projectFiles } from './project-files.ts'
-import { findProjectSecrets } from './project-secrets.ts'
+import { findProjectSecrets, secretsInText } from './project-secrets.ts'
 import type { NodeSource } from './source.ts'
 
 /**
@@ -28,18 +30,18 @@ export async function composeSource(
   const project = await tryProject(
     placed(path => resolve(path)),
     terms,
-  )
+  ).catch((error: unknown) => {
+    // A setup service may print the keys that it has made.
+    throw redactError(error, text => new Redactor(secretsInText(text, '')).text(text))
+  })
   const home = dirname(resolve(composeFiles.files[0] ?? '.'))
   const compose = placed(path => relative(folder, path))
   let known: KnownSecret[] | undefined
   const secrets = (): KnownSecret[] => (known ??= findProjectSecrets(project.model, home))
   function hidden(): string[] {
-    const settings = JSON.stringify(project.model.services)
-    const fromShell = Object.values(terms.env ?? process.env).filter(
-      value => value && !isAbsolute(value) && settings.includes(value),
-    )
+    const given = secretsOfProject(project.model, terms.env ?? process.env, () => false)
     const fromFiles = envFilesOf({ compose }, folder).flatMap(path => Object.values(readEnvFile(path)))
-    return [...secrets().map(({ secret }) => secret), ...fromShell, ...fromFiles].flatMap(value => value ?? [])
+    return [...secrets().map(({ secret }) => secret), ...given, ...fromFiles].flatMap(value => value ?? [])
   }
   try {
     const members = await Promise.all(project.containers.map(container => containerMember(project, container, hidden)))

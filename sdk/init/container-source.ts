@@ -11,6 +11,7 @@ import { ownedLabels } from '../../local/containers/labels.ts'
 import { lastPrintedLines } from '../../local/containers/logs.ts'
 import { engineFailure } from '../../local/containers/testnet-engine.ts'
 import { findUsedFiles, mountsOf } from '../../local/containers/used-files.ts'
+import { launchOfContainer, secretsOfContainers } from '../../local/secrets/containers.ts'
 import { nodeNameFor } from '../../testnet/selected.ts'
 import { UsageError } from '../errors.ts'
 import { forwardOnce, probePorts } from './probe.ts'
@@ -45,12 +46,14 @@ export async function containerMember(
     return await probePorts(ports, forward)
   }
   async function readEnding(): Promise<MemberEnding | undefined> {
-    const { State, RestartCount } = await engine.docker.getContainer(id).inspect()
+    const info = await engine.docker.getContainer(id).inspect()
+    const { State, RestartCount } = info
     const isDown = !State.Running || State.Restarting
     // Between two failures, the engine shows a service with a restart policy as running.
     if (!isDown && RestartCount === 0) return undefined
     const lines = await lastPrintedLines(engine, id, SHOWN_LINES)
-    const redactor = new Redactor([...secrets(), ...secretsInText(lines.join('\n'), '')])
+    const given = secretsOfContainers([launchOfContainer(info)], () => false)
+    const redactor = new Redactor([...secrets(), ...given, ...secretsInText(lines.join('\n'), '')])
     return { lines: lines.map(line => redactor.text(line)), isError: !isDown || State.ExitCode !== 0 }
   }
   const mounts = await mountsOf(engine, id)

@@ -11,6 +11,12 @@ const stored = { fromEnv: 'NET_PAYER', envFile: '.env.trellis' }
 test.each([
   ['in the .env of the project', { '.env': `PK=0x${KEY}` }, {}, { fromEnv: 'PK' }],
   ['in another file of variables', { 'node.env': `PK="${KEY}"` }, {}, { fromEnv: 'PK', envFile: '../app/node.env' }],
+  [
+    'in such a file, and exported',
+    { 'node.env': `PK=${KEY}` },
+    { PK: KEY },
+    { fromEnv: 'PK', envFile: '../app/node.env' },
+  ],
   ['all of a file', { 'faucet.key': `${KEY}\n` }, {}, { fromFile: '../app/faucet.key' }],
   ['in the environment', {}, { PK: KEY }, { fromEnv: 'PK' }],
   ['within a script', { 'start.sh': `run --key ${KEY}` }, {}, stored],

@@ -67,7 +67,10 @@ export class SecretPlaces {
     const found = this.#candidates(secret, files).find(reference => this.#gives(reference, secret))
     if (!found) return { fromEnv: this.#store(secret, name), envFile: SECRETS_FILE }
     const usual = 'fromEnv' in found && { fromEnv: found.fromEnv }
-    return usual && this.#gives(usual, secret) ? usual : withReferencePath(found, path => relative(this.#folder, path))
+    // The file must also work in a shell that has not exported the variable.
+    return usual && this.#gives(usual, secret, {})
+      ? usual
+      : withReferencePath(found, path => relative(this.#folder, path))
   }
 
   /** Yields the places that seem to have the secret by itself, the most lasting first. */
@@ -89,9 +92,9 @@ export class SecretPlaces {
   }
 
   /** Returns whether a run would get the secret by this reference. A pipe gives it only once. */
-  #gives(reference: Reference, secret: string): boolean {
+  #gives(reference: Reference, secret: string, env: NodeJS.ProcessEnv = this.#env): boolean {
     if ('fromFile' in reference && !isLastingFile(reference.fromFile)) return false
-    const reader = new ReferenceReader(this.#folder, this.#envFiles, this.#env)
+    const reader = new ReferenceReader(this.#folder, this.#envFiles, env)
     return isSame(unlessRefused(() => reader.read(parseReference(reference)))?.value, secret)
   }
 

@@ -93,7 +93,8 @@ describe.skipIf('missing' in programs)('the file that `init` writes', () => {
       node: {
         image,
         restart: 'on-failure',
-        entrypoint: ['sh', '-c', 'echo the genesis is missing for $MADE_UP_DSN; exit 1'],
+        entrypoint: ['sh', '-c', 'echo the genesis is missing for $MADE_UP_DSN and $$PHRASE; exit 1'],
+        environment: { PHRASE: 'made-up-4711-phrase' },
       },
       grafana: { image, entrypoint: ['node', '-e', 'require("net").createServer().listen(3000)'] },
     }
@@ -102,6 +103,26 @@ describe.skipIf('missing' in programs)('the file that `init` writes', () => {
     const { code, stderr } = await cli.run('init', '--from', 'compose.yaml', '--wait', '3s')
     expect(stderr).not.toContain('4711')
     expect(stderr).toMatch(/no standard API answers, and node ended with an error.*the genesis is missing/s)
+    expect(code).not.toBe(0)
+  })
+
+  test('is not written if a setup service fails, whose output it shows without secrets', async () => {
+    const cli = newCommandLine()
+    const image = await testImage(own.engine, 'chain-debian')
+    const script = `echo funding with $$PHRASE; echo private key ${'47'.repeat(32)}; exit 1`
+    const services = {
+      setup: { image, entrypoint: ['sh', '-c', script], env_file: 'setup.env' },
+      node: {
+        image,
+        entrypoint: ['sleep', '99'],
+        depends_on: { setup: { condition: 'service_completed_successfully' } },
+      },
+    }
+    cli.file('compose.yaml', JSON.stringify({ services }))
+    cli.file('setup.env', 'PHRASE=made-up-4711-phrase')
+    const { code, stderr } = await cli.run('init', '--from', 'compose.yaml')
+    expect(stderr).toMatch(/funding with \(redacted\).*private key \(redacted\)/s)
+    expect(stderr).not.toMatch(/4711|474747/)
     expect(code).not.toBe(0)
   })
 

@@ -20,7 +20,7 @@ import { required } from '../../../foundation/required.ts'
 import { alarmSettingsOf } from '../../../testnet/configs/client-config.ts'
 import { AttachedNode, type AttachedNodeOptions } from '../../attached/node.ts'
 import { LocalError } from '../../errors.ts'
-import type { ContainerLaunch } from '../../secrets/containers.ts'
+import { type ContainerLaunch, launchOfContainer } from '../../secrets/containers.ts'
 import { appendToLog, boundLog, sizeOf, tailLog } from '../../state/log-file.ts'
 import { MAX_RECORDED_EXITS } from '../../state/record.ts'
 import { nodeDataFolder, nodeLogFile } from '../../state/state-folder.ts'
@@ -96,8 +96,7 @@ export class AttachedContainer extends AttachedNode {
       programs: [{ path: Config.Image, digest: (await findImage(engine, info.Image))?.digest ?? info.Image }],
       lacks: await agent.lacksOf(id),
     })
-    const env = Object.fromEntries((Config.Env ?? []).map(variable => variable.split(/=(.*)/s, 2)))
-    return { command: [info.Path, ...(info.Args ?? [])], env, mounted: info.Mounts.map(({ Source }) => Source) }
+    return launchOfContainer(info)
   }
 
   override async act(action: NodeAction, { until = 0 }: ActionOptions = {}): Promise<ProcessAct> {

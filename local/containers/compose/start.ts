@@ -2,8 +2,10 @@
 
 import { randomBytes } from 'node:crypto'
 import { required } from '../../../foundation/required.ts'
+import { Redactor, redactError } from '../../../foundation/secrets/redaction.ts'
 import { listed } from '../../../foundation/text/listed.ts'
 import { LocalError } from '../../errors.ts'
+import { secretsOfProject } from '../../secrets/containers.ts'
 import { EngineAgent } from '../agent.ts'
 import { connectEngine, type Engine } from '../engine.ts'
 import { OWNER_LABEL, ownedLabels } from '../labels.ts'
@@ -183,6 +185,8 @@ export async function tryProject(files: ComposeFiles, terms: StartTerms & { read
     }
   } catch (error) {
     await agent.close()
-    return engineFailure(`start ${testnet}`)(error)
+    // The error may quote a build or a container.
+    const redactor = new Redactor(secretsOfProject(project.model, env, () => false))
+    return engineFailure(`start ${testnet}`)(redactError(error, text => redactor.text(text)))
   }
 }
