@@ -70,7 +70,7 @@ test('a merge does not pass without a shard, and says so in JUnit too', async ()
 test.each([
   [['shard-1.json', 'shard-1.json'], /are the same shard/],
   [['all.json'], /is not the result of a shard/],
-  [['testnet.yaml'], /testnet.yaml cannot be read/],
+  [['testnet.yaml'], /testnet.yaml is a Testnet, not the result of a suite/],
   [['shard-1.json', 'other.json'], /shards of different suites/],
 ])('a merge of %j is refused', async (files, message) => {
   cli.file('other.json', cli.read('shard-2.json').replace(/"suite": "/, '$&0'))
