@@ -111,3 +111,12 @@ test('the address in a key file of CometBFT is public', () => {
   const file = { address: 'A1'.repeat(20), pub_key: { value: btoa('public!') }, priv_key: { value: btoa(key) } }
   expect(secretsOfFile('priv_validator_key.json', Buffer.from(JSON.stringify(file)))).toEqual([btoa(key)])
 })
+
+test('the words and links of a comment are no secrets, but an earlier value in one is', () => {
+  const text = [
+    '# CometBFT limits each WebSocket: https://github.com/example/chain/issues/3435',
+    '# login = oldMadeUpWord',
+    '# Until May this was made0up4711key, at https://me:made+up!42@example.org',
+  ].join('\n')
+  expect(secretsOfFile('config.toml', Buffer.from(text))).toEqual(['oldMadeUpWord', 'made+up!42', 'made0up4711key'])
+})

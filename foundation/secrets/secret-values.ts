@@ -3,7 +3,14 @@
 
 import { isUtf8 } from 'node:buffer'
 import { tryParseJson } from '../json/json.ts'
-import { isPasswordWord, replaceDsnSecrets, replacedBy, replaceInArgument, replaceInNodeUrl } from './credentials.ts'
+import {
+  isPasswordWord,
+  replaceDsnSecrets,
+  replacedBy,
+  replaceInArgument,
+  replaceInNodeUrl,
+  replaceUrlSecrets,
+} from './credentials.ts'
 import { hasOrdinaryForm, isOrdinary } from './ordinary-values.ts'
 
 /** JSON that is nested more deeply is read as text. */
@@ -95,8 +102,8 @@ export function secretsOfFile(path: string, content: Buffer): string[] {
 function secretsOfLine(line: string): string[] {
   if (line.length > MAX_PARSED_CHARS) return secretsOfValue(line)
   if (ARMOR.test(line) || /^\[+[\w.-]+\]+$|^[\w.-]{1,24}:$/.test(line)) return []
-  // A comment may be an earlier secret, or a password that begins with such a character.
-  if (COMMENT.test(line) && /\s/.test(line)) return keysIn(line)
+  // Without a space, the line may be a password that begins with the sign of a comment.
+  if (COMMENT.test(line) && /\s/.test(line)) return secretsOfComment(line)
   const [, name = '', value = line.replace(/^- /, '')] = ASSIGNMENT.exec(line) ?? []
   const secretsOf = (text: string): string[] => secretsOfField(name, text)
   if (!/^["'[{]/.test(value)) return [...new Set([value, value.replace(/\s+#.*/, '')])].flatMap(secretsOf)
@@ -104,6 +111,14 @@ function secretsOfLine(line: string): string[] {
     String(single ?? tryParseJson(whole) ?? double),
   )
   return (quoted.length > 0 ? quoted : [value.replace(/^["']/, '')]).flatMap(secretsOf)
+}
+
+/** A comment may have an earlier secret. Its words, such as `WebSocket`, and its links are none: logs have them too. */
+function secretsOfComment(comment: string): string[] {
+  const inUrls = replacedBy(replace => replaceUrlSecrets(comment, replace))
+  const isSetting = /^\W+[\w.-]+ *=/.test(comment)
+  const keys = keysIn(comment.replace(/\S+:\/\/\S+/g, ''))
+  return [...inUrls, ...keys.filter(key => isSetting || /\d/.test(key))]
 }
 
 const partsOfItem = (item: string): string[] =>

@@ -3,6 +3,8 @@ import { testnetKind } from '../../api/check/testnet.ts'
 import { parseDocuments } from '../../api/parsing/parse.ts'
 import type { Candidate } from '../../chaos/explore/candidate.ts'
 import { parseRunRecord } from '../../chaos/journal/record-file.ts'
+import { recordTexts } from '../../chaos/journal/record-pieces.ts'
+import { runJson } from '../../chaos/report/formats/json.ts'
 import { judge } from '../../chaos/verdict/judge.ts'
 import { REDACTED } from '../../foundation/secrets/redaction.ts'
 import { secretsIn } from '../../foundation/secrets/secret-fields.ts'
@@ -11,6 +13,7 @@ import { healthyRun } from '../../test/fixtures/chaos/recorded-runs.ts'
 import { clientPorts, sidecarConfigs } from '../../testnet/configs/sidecar-config.ts'
 import { expand } from '../../testnet/expand.ts'
 import { secretSeedOf } from '../../testnet/secrets.ts'
+import { readRun } from '../recorded-run.ts'
 import { keysOfTestnet, RunSecrets } from './secrets.ts'
 
 const testnetOf = (client: object, spec: object = {}) =>
@@ -183,4 +186,12 @@ test('what a node says about a transaction is redacted, and what the judge repla
     blockReadings: [{ transactions: [{ changes, failure: said }] }],
   })
   expect(new RunSecrets({}, [secret]).recorded(lists(secret))).toEqual(lists(REDACTED))
+})
+
+test('a record can still be read if each of its texts is also a secret', () => {
+  const record = readRun('test/clients/records/cometbft-halves.json.gz')
+  record.testnet.knownBugs = [{ symptom: 'index-lost-at-crash', versions: ['0.38'], issue: 'https://example.org/7312' }]
+  const texts = new Set(JSON.stringify([record.testnet, record.exits]).match(/(?<=")[^",:{}[\]][^"]*(?=")/g))
+  const safe = new RunSecrets({}, [...texts]).recorded(record)
+  expect(parseRunRecord([...recordTexts(safe, runJson)].join('')).testnet.knownBugs).toEqual(record.testnet.knownBugs)
 })

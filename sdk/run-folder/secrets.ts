@@ -18,7 +18,7 @@ const MIN_TEXT_LIMIT = 200
 
 /**
  * These fields of records and verdicts hold names, hashes, public keys and fixed words. They are never redacted,
- * because the judge compares them.
+ * because the judge compares them, or because the record would no longer fit its schema.
  */
 const structuralFields: ReadonlySet<string> = new Set([
   'name',
@@ -56,6 +56,8 @@ const structuralFields: ReadonlySet<string> = new Set([
   'state',
   'fate',
   'signal',
+  'sent',
+  'issue',
   'result',
   'cause',
   'finding',
@@ -83,6 +85,7 @@ export function keysOfTestnet(testnet: Testnet): string[] {
 const placeFields: ReadonlySet<string> = new Set([
   'apiVersion',
   'image',
+  'issue',
   'path',
   'settingsFiles',
   'fromEnv',
