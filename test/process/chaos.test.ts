@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Verdict } from '../../api/results/verdict.ts'
 import type { RunRecord } from '../../chaos/journal/record.ts'
 import { ALLOWANCE_MS, LEASE_MS } from '../../chaos/model/run-length.ts'
+import { isAlive } from '../../local/state/process-identity.ts'
 import type { TestnetRecord } from '../../local/state/record.ts'
 import type { TargetGroup } from '../../local/supervisor/targets-file.ts'
 import { callCommand } from '../local/call-command.ts'
@@ -222,7 +223,7 @@ test('every target in the file for Prometheus answers, with the labels of the fi
   expect((await fetch(`${supervisorUrl()}/metrics`, { method: 'POST' })).status).toBe(405)
 })
 
-test('faults end although the supervisor dies, and the run ends and says so', async () => {
+test('the nodes end with their supervisor, also a paused one, and the run says so', async () => {
   const faultMs = 4_000
   const faults = `{ name: cut, duration: ${faultMs}ms, partition: { shape: halves } }
     - { name: asleep, duration: ${faultMs}ms, select: { names: [miner-0] }, pause: {} }`
@@ -235,13 +236,9 @@ test('faults end although the supervisor dies, and the run ends and says so', as
   await expect.poll(stands, { timeout: faultMs, interval: 20 }).toBe(true)
   process.kill(nodes().record().supervisor!.pid, 'SIGKILL')
 
-  await expect.poll(stands, { timeout: faultMs + ALLOWANCE_MS + 2_000, interval: 100 }).toBe(false)
-  await expect
-    .poll(() => rowsInForce().catch(String), { timeout: LEASE_MS + ALLOWANCE_MS + 2_000, interval: 100 })
-    .toBe(0)
+  const living = () => nodeRecords().filter(node => isAlive(node.process))
+  await expect.poll(living).toEqual([])
   const ended = await run.ended
-  // The verdict depends on the moment, but the run ends and names the supervisor.
-  expect([0, 1, 2], ended.stderr).toContain(ended.code)
+  expect(ended.code, ended.stdout + ended.stderr).toBe(2)
   expect(ended.stdout + ended.stderr).toContain('supervisor')
-  expect((await callCommand(cli, 'down', 'breakable')).stdout).toContain('without a supervisor')
 })
