@@ -91,7 +91,8 @@ test.skipIf(tmuxMissing())(
 
 test('a suite that is killed does not leave the pass of an earlier one', { timeout: 400_000 }, async () => {
   const cli = suiteOf({ only: { faults: [slowLinks('10m'), MARK] } })
-  cli.file('junit.xml', '<testsuites tests="1" failures="0" errors="0"/>')
+  const passed = '<testsuite name="tiny/only"><testcase classname="tiny.only" name="verdict"/></testsuite>'
+  cli.file('junit.xml', `<testsuites tests="1" failures="0" errors="0">${passed}</testsuites>`)
   const { child, ended } = cli.start([...SUITE, '--junit', 'junit.xml'])
   await untilBegun(cli)
   child.kill('SIGKILL')
