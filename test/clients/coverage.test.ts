@@ -27,7 +27,8 @@ async function clientWith(packages: string[]) {
   const client = await tracedClient({ tracer, dataDir, coverage: { packages } })
   const coverageOf = async (program: string): Promise<ProgramCoverage> => {
     await client.run([program])
-    const { programs, unseen } = (await client.host.code!.coverage(Date.now()))!
+    // A quick program may end within the present millisecond.
+    const { programs, unseen } = (await client.host.code!.coverage(Date.now() + 1_000))!
     expect(unseen).toEqual([])
     return programs[0]!
   }

@@ -3,7 +3,7 @@
 // @module-tag judging
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { parse } from 'yaml'
 import { $ } from 'zx'
 import { crashesOf } from '../../api/observing/node-exit.ts'
@@ -86,7 +86,12 @@ describe.skipIf('missing' in programs)('containers that already run', () => {
     Object.assign(cli.env, started.env)
     await testImage(started.engine, 'cometbft-alpine')
     cli.file('compose.yaml', JSON.stringify({ name: 'my_net', services, volumes: { data: {} } }))
-    await $({ cwd: cli.folder, env: { ...process.env, ...started.env }, quiet: true })`docker compose up -d`
+    const inProject = $({ cwd: cli.folder, env: { ...process.env, ...started.env }, quiet: true })
+    await inProject`docker compose up -d`
+    await vi.waitUntil(
+      async () => (await inProject`docker compose logs`).stdout.match(/RPC HTTP server/g)?.length === 3,
+      soon,
+    )
   })
   afterAll(() => cli.remove().finally(started?.stop))
 
