@@ -60,6 +60,7 @@ test.skipIf(notInstallable)(
     expect(await printed(`${judge}; cat out.xml`)).toContain('<testsuite')
     expect((await printed(`cd runs/${record} && find . -type f -size +0 | sort`)).split('\n')).toEqual(
       [
+        '.trellis-files.json',
         'experiment.yaml',
         'journal.jsonl',
         'logs/miner-0.log',
